@@ -39,6 +39,10 @@ const LAYERS = {
     "@grpc/proto-loader",
     "@grpc/reflection",
     "age-encryption",
+    "emojibase-data",
+    "html-encoding-sniffer",
+    "htmlparser2",
+    "image-size",
     "ipaddr.js",
     "pino",
     "prom-client",
@@ -77,6 +81,7 @@ const LAYERS = {
     "@parley/store",
     "node:*",
     "valibot",
+    "ws",
   ],
   "apps/parley": ["@parley/command", "@parley/dev", "@parley/platform", "commander"],
   "apps/web": [

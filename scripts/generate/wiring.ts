@@ -61,6 +61,7 @@ function commandsOf(messages: readonly Message[]): Case[] {
   return messages.flatMap((message) => {
     const { name, operation, loggedAs } = message;
     if (name.endsWith("Command")) return [caseOf(message, "Command")];
+    if (loggedAs === "") return [];
     if (loggedAs !== undefined && !names.has(loggedAs)) {
       throw new ContractError(`${name} is logged as ${loggedAs}, which no feature declares.`);
     }

@@ -1,6 +1,6 @@
 // What an operation may use on the node that a client has asked, before its command is in the log
 // or after its read. The service's `Dispatcher` provides it.
-import type { Account, Command, Consistency } from "@parley/protocol";
+import type { Account, Command, Consistency, Ephemeral, Interaction } from "@parley/protocol";
 import type { AccessCache } from "./access-cache.ts";
 import type { Actor } from "./actor.ts";
 import type { CountMap } from "./collections.ts";
@@ -16,6 +16,7 @@ export interface AskedNode {
   readonly push: PushPort | undefined;
   /** By account. */
   readonly pendingUploads: CountMap<number>;
+  readonly apps: Apps;
 
   /** The usual way of a write: resolve its username, prepare the command, submit it. */
   write(name: CommandName, request: object, caller: Caller): Promise<Uint8Array>;
@@ -28,6 +29,8 @@ export interface AskedNode {
   ): Command;
   /** Resolves once the command is applied. Throws or rejects with a ParleyError. */
   submit(command: Command, caller: Caller): Promise<Written>;
+  /** Counts something that is not submitted against the account's rate. Throws RATE_LIMITED. */
+  takeRate(accountId: number): void;
   /** The request id that the client gave, or a new one if that is empty. */
   requestId(given: string): string;
 
@@ -43,6 +46,16 @@ export interface AskedNode {
   /** The age of this node's data in whole milliseconds, or 0 while it has a quorum (P6). */
   staleMs(): number;
   randomBytes(count: number): Uint8Array;
+  /** The cluster's time. */
+  wallMs(): number;
+}
+
+/** What passes between people and apps without being stored. */
+export interface Apps {
+  /** Resolves with whether the bot's app has acknowledged it, at whichever node that is. */
+  call(interaction: Interaction): Promise<boolean>;
+  /** Sends it to its reader's sessions on all nodes. */
+  show(ephemeral: Ephemeral): void;
 }
 
 /** How this node lets people register and sign in. */
@@ -62,6 +75,8 @@ export interface Tokens {
   hashOfSecret(secret: string): Uint8Array;
   /** Undefined if the token is unknown or has expired. */
   byHash(tokenHash: Uint8Array): Identity | undefined;
+  /** Only the nodes can make it, and all make the same. Undefined if there is no such bot. */
+  sealOf(botId: number, content: Uint8Array): Uint8Array | undefined;
 }
 
 export interface PasswordChecks {
@@ -123,6 +138,8 @@ export interface Identity {
   readonly sessionId: number;
   /** The token expires when the chat has this age, unless it was prolonged since. */
   readonly expiresAtMs: number;
+  /** Only a bot's token has it. See `SIGN_INS`. */
+  readonly bot?: { readonly grants: number; readonly roomId: number } | undefined;
 }
 
 /** Who asks for an operation, and for how long they wait. */

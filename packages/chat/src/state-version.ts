@@ -20,6 +20,7 @@ export const STATE_VERSION_0_2_0 = 21;
  * - Nobody writes to or promotes a deactivated account. Only those who can sign in inherit rooms.
  * - Remembered answers leave out names and statuses, which may be deleted long before them.
  * - Use prolongs a sign-in.
+ * - There are bots, and a reaction's answer says if it has changed nothing.
  * - A push subscription outlives a sign-in that ends unasked, until the device has been told.
  * - Pushes are counted, so that a device whose account reads nothing gets a bounded number.
  */

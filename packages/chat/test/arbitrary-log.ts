@@ -14,6 +14,9 @@ const OWNERS: ReadonlySet<Op["$case"]> = new Set([
   "createPasswordLink",
   "createAccount",
   "setAccountActive",
+  "createBot",
+  "createBotToken",
+  "setLinkPreviews",
 ]);
 
 const requestId = fc
@@ -130,8 +133,25 @@ export function prologue(): Uint8Array[] {
     value: { dueAtMs, text: "", roomId: 5, seq: 2, requestId: "" },
   });
   const waiting = [scheduled(2, 9, 0), scheduled(3, 5, 1), reminder];
-  const later = [...replies, ...secrets, invite, link, ...waiting];
+  const later = [...replies, ...secrets, invite, link, ...waiting, ...withBot(() => n++)];
   return [...accounts, ...rooms, ...joins, ...talk, stampCommand(raise, START_MS), ...later];
+}
+
+/** From revision 34: a bot in room 5 whose app listens, and a message that awaits a preview. */
+function withBot(next: () => number): Uint8Array[] {
+  const [botId, roomId] = [34, 5];
+  const bot = { username: "bot", usernameKey: "bot", displayName: "Bot", sealKey: tokenHash(502) };
+  const token = { botId, kind: 2 as const, tokenHash: tokenHash(503), scopes: [], roomId: 0 };
+  const linking = messageOf(SendCommand, { roomId, body: "https://a.test/", clientMessageId: "a" });
+  const steps: [number, Op][] = [
+    [1, { $case: "createBot", value: bot }],
+    [1, { $case: "createBotToken", value: token }],
+    [botId, { $case: "joinRoom", value: { roomId, inviteHash: new Uint8Array(0) } }],
+    [botId, { $case: "connectApp", value: {} }],
+    [1, { $case: "setLinkPreviews", value: { enabled: true, requestId: "" } }],
+    [2, { $case: "send", value: linking }],
+  ];
+  return steps.map(([account, op]) => made(account, next(), op));
 }
 
 function made(account: number, n: number, made: Op): Uint8Array {

@@ -11,7 +11,11 @@ export const someId = fc.oneof(
   { weight: 20, arbitrary: fc.integer({ min: 1, max: 14 }) },
   { weight: 1, arbitrary: fc.constantFrom(0, 999, 2 ** 32, Number.MAX_SAFE_INTEGER) },
 );
-export const accountId = fc.oneof({ weight: 8, arbitrary: fc.integer({ min: 1, max: 4 }) }, someId);
+/** Mostly the prologue's people, and its bot. */
+export const accountId = fc.oneof(
+  { weight: 8, arbitrary: fc.constantFrom(1, 2, 3, 4, 1, 2, 3, 4, 34) },
+  someId,
+);
 const roomId = fc.oneof({ weight: 8, arbitrary: fc.integer({ min: 5, max: 9 }) }, someId);
 const seq = fc.oneof({ weight: 8, arbitrary: fc.integer({ min: 0, max: 6 }) }, someId);
 /** Often a thread of the first messages, which the prologue sent. */
@@ -45,6 +49,11 @@ const clientFileId = text("f1", "f2", "f3", "f4");
 const dueAtMs = fc.constantFrom(START_MS, START_MS + 500, START_MS + HOUR_MS, 0);
 /** Mostly what the prologue has left for later. */
 const laterId = fc.oneof({ weight: 6, arbitrary: fc.integer({ min: 31, max: 33 }) }, someId);
+
+/** Mostly what the prologue has made last: a bot, its token and a message with a link. */
+const botId = fc.oneof({ weight: 6, arbitrary: fc.integer({ min: 34, max: 40 }) }, someId);
+/** None, one with a sender, and one that is cut off. */
+const card = fc.constantFrom([], [10, 1, 97], [10, 9]).map((bytes) => Uint8Array.from(bytes));
 
 export const op: fc.Arbitrary<Op> = fc.oneof(
   {
@@ -307,6 +316,65 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
       requestId: fc.constant(""),
     }),
   },
+  op1("createBot", {
+    username: text("bot", "bob"),
+    usernameKey: text("bot", "bob"),
+    displayName: text("Bot"),
+    sealKey: token,
+  }),
+  op1("createWebhook", {
+    roomId,
+    displayName: text("CI"),
+    stem: text("ci"),
+    tokenHash: token,
+    sealKey: token,
+  }),
+  op1("createBotToken", {
+    botId,
+    kind: fc.constantFrom(0, 1, 2, 3),
+    tokenHash: token,
+    scopes: fc.constantFrom([], [1, 2], [9]),
+    roomId: fc.oneof(fc.constant(0), roomId),
+  }),
+  op1("revokeBotToken", { tokenId: botId, requestId: fc.constant("") }),
+  op1("updateBot", {
+    botId,
+    displayName: fc.option(text("Robot"), { nil: undefined }),
+    commands: fc.constantFrom(undefined, { commands: [{ name: "go", about: "" }] }),
+    requestUrl: fc.constantFrom(undefined, "", "https://a.test/"),
+    signingSecret: fc.constantFrom("", "s".repeat(22)),
+  }),
+  op1("deleteBot", { botId, requestId: fc.constant("") }),
+  op1("connectApp", {}),
+  op1("acknowledgeAppEvents", { botId, number: fc.integer({ min: 3_400, max: 4_000 }) }),
+  op1("post", {
+    roomId,
+    body: text("beep"),
+    card,
+    clientMessageId: clientId,
+    threadRootSeq,
+    clientFileIds: fc.constant([]),
+    mentionIds: fc.array(accountId, { maxLength: 2 }),
+    mentionsRoom: fc.boolean(),
+    source: text("", "{}"),
+  }),
+  op1("updatePost", { roomId, seq, body: text("boop"), card, source: text("", "{}") }),
+  op1("setLinkPreviews", { enabled: fc.boolean(), requestId: fc.constant("") }),
+  op1("removeLinkPreviews", { roomId, seq, requestId: fc.constant("") }),
+  op1("addLinkPicture", {
+    messageId: botId,
+    size: fc.constantFrom(1, 2),
+    sha256: inviteSecret,
+    offset: fc.nat(1),
+    data: fc.constant(new Uint8Array(1)),
+  }),
+  op1("addLinkPreview", {
+    messageId: botId,
+    url: text("https://a.test/"),
+    title: text("A"),
+    description: text("", "B"),
+    sha256: maybeInvite,
+  }),
   op1("setReadReceipts", { shown: fc.boolean() }),
   op1("raiseStateVersion", {
     stateVersion: fc.oneof(fc.constant(STATE_VERSION), fc.constantFrom(0, 1, 19)),

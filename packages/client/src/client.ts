@@ -3,6 +3,7 @@
 import {
   type Account,
   type ClusterView,
+  type Ephemeral,
   type LoginRequest,
   type LoginResponse,
   type NodePosition,
@@ -332,6 +333,11 @@ export class ParleyClient {
   /** Called when others read further in small rooms. Needs a subscription. See `RoomReaders`. */
   onReadReceipts(listener: Listener<ReadReceipts>): () => void {
     return this.#core.signals.onReadReceipts.listen(listener);
+  }
+
+  /** Called with a bot's message for this account alone. Needs a subscription. */
+  onEphemeral(listener: Listener<Ephemeral>): () => void {
+    return this.#core.signals.onEphemeral.listen(listener);
   }
 
   /** Replaces the accounts whose presence is reported. The first 200 count. See `Presences`. */

@@ -2,6 +2,7 @@
 import { type AccessCache, askStore, commandOf, NOBODY, STATE_VERSION_0_3_0 } from "@parley/chat";
 import { jobCursor } from "@parley/chat/features/job-cursors";
 import type { CommandName, CommandOf, Draft, InternalRead } from "@parley/chat/operation";
+import type { BotGateway } from "@parley/chat/service/bot-gateway";
 import type { Replica } from "@parley/chat/service/replica";
 import type { Operation, ReplicatedLog } from "@parley/cluster";
 import type { Job } from "@parley/jobs/job";
@@ -18,6 +19,7 @@ export type JobFactory = (host: ChatJobHost) => Job;
 export interface ChatJobHost extends JobHost {
   readonly accessCache: AccessCache;
   readonly backups: BackupSource;
+  readonly bots: BotGateway;
   readonly members: Pick<Replica, "status"> & {
     /** As an operator would ask. Rejects with the refusal, or with what it still waits for. */
     change(operation: Operation, withinMs: number): Promise<void>;
@@ -34,6 +36,7 @@ export function jobHostOf(
   nodeId: number,
   replica: Replica,
   log: ReplicatedLog,
+  bots: BotGateway,
   { logger, chatStore }: Pick<NodePorts, "logger" | "chatStore">,
 ): ChatJobHost {
   const clock = log.time;
@@ -45,6 +48,7 @@ export function jobHostOf(
     isWitness: log.isWitness,
     accessCache: replica.accessCache,
     backups: backupSourceOf(log),
+    bots,
     members: {
       status: () => replica.status(),
       change: (operation, withinMs) =>

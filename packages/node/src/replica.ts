@@ -44,6 +44,8 @@ export function replicaOf(
       setLocalPresence: (accountId, online) => signals.presence.setLocal(accountId, online),
       onPresence: (listener) => signals.presence.onChanged(listener),
       tellTyping: (...signal) => signals.tellTyping(...signal),
+      tellApps: (signal, peerId) => signals.tellApps(signal, peerId),
+      onApps: (listener) => signals.appListeners.push(listener),
       onTyping: (listener) => signals.typingListeners.push(listener),
     },
     application: {

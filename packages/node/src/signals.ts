@@ -1,8 +1,10 @@
-// Who is online and who types. Both travel between nodes as gossip, and never enter the log.
+// Who is online, who types, and what passes between people and apps. All of it travels between
+// nodes as gossip, and never enters the log.
 
-import type { PresenceListener, TypingListener } from "@parley/chat/service/replica";
+import type { AppListener, PresenceListener, TypingListener } from "@parley/chat/service/replica";
 import { type Gossip, Interval, type ReplicatedLog } from "@parley/cluster";
 import {
+  AppSignal,
   encode,
   type PeerFrame,
   PeerFrameFields,
@@ -21,6 +23,7 @@ type Needs = Pick<ReplicatedLog, "mesh" | "liveness" | "time" | "driver">;
 export class Signals implements Gossip {
   readonly presence = new Presence();
   readonly typingListeners: TypingListener[] = [];
+  readonly appListeners: AppListener[] = [];
   readonly #log: Needs;
   /** A peer that heard nothing for a while has forgotten everything, even if its link held. */
   readonly #fullReports = new Interval(PRESENCE_KEPT_MS);
@@ -55,7 +58,17 @@ export class Signals implements Gossip {
     driver.schedulePump();
   }
 
-  receive(peerId: number, { presence, typing }: PeerFrame): void {
+  tellApps(signal: AppSignal, toId?: number): void {
+    const { mesh, driver } = this.#log;
+    const encoded = encode(AppSignal, signal);
+    for (const peerId of toId === undefined ? mesh.peerIds : [toId])
+      mesh.to(peerId)?.queue(PeerFrameFields.appSignals, encoded);
+    driver.schedulePump();
+  }
+
+  receive(peerId: number, { presence, typing, appSignals }: PeerFrame): void {
+    for (const signal of appSignals)
+      for (const listener of this.appListeners) listener(signal, peerId);
     if (presence !== undefined) this.presence.take(peerId, presence);
     for (const { roomId, accountId, threadRootSeq } of typing.slice(0, TYPING_PER_FRAME_MAX)) {
       for (const listener of this.typingListeners) listener(roomId, accountId, threadRootSeq);

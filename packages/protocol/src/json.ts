@@ -7,8 +7,8 @@ export type MessageName = keyof typeof MESSAGES;
 
 /** By the name of a type: its fields' types, or its values' names. */
 type Descriptors = Readonly<Record<string, Readonly<Record<string, string>> | undefined>>;
-const FIELD_TYPES: Descriptors = MESSAGES;
-const VALUE_NAMES: Descriptors = ENUMS;
+export const FIELD_TYPES: Descriptors = MESSAGES;
+export const VALUE_NAMES: Descriptors = ENUMS;
 
 /**
  * Returns a value for `JSON.stringify`. Fields have their names from the .proto file, enums are
@@ -33,8 +33,13 @@ function fieldsToJson(message: object, type: string): Record<string, unknown> {
 
 function valueToJson(value: unknown, type: string): unknown {
   if (value instanceof Uint8Array) return base64Encode(value);
-  if (Array.isArray(value)) return value.map((item) => valueToJson(item, type));
+  if (Array.isArray(value)) return value.map((item) => valueToJson(item, itemTypeOf(type)));
   // A newer server may send a value that has no name here.
   if (typeof value === "number") return VALUE_NAMES[type]?.[value] ?? value;
   return typeof value === "object" && value !== null ? fieldsToJson(value, type) : value;
+}
+
+/** The type of a list's items. Any other type stays as it is. */
+export function itemTypeOf(type: string): string {
+  return type.endsWith("[]") ? type.slice(0, -2) : type;
 }

@@ -1,6 +1,10 @@
 // Who may call an operation. Its option says what they must show. The rest comes from the tables
 // that the chat's test of permissions runs against the real service, so the page can't be untrue.
-import { ELSEWHERE, IN_ROOMS } from "../../../packages/chat/src/service/access.test.data.ts";
+import {
+  BY_SCOPE,
+  ELSEWHERE,
+  IN_ROOMS,
+} from "../../../packages/chat/src/service/access.test.data.ts";
 import { camelCase, type Method } from "../../generate/contract.ts";
 import { table } from "../markdown.ts";
 
@@ -26,7 +30,9 @@ export function permissionsOf({ name, options }: Method): [string, ...string[]] 
   const forOwner = ELSEWHERE.filter(isOwn)
     .filter(({ expected }) => expected.anybody !== "ok" && expected["instance's owner"] === "ok")
     .map(({ when }) => `Only the instance owner may ${when ?? "call it"}.`);
-  const sentence = [CALLERS[options?.auth ?? ""], ...forOwner].join(" ");
+  const sentence = [CALLERS[options?.auth ?? ""], ...forOwner, ...forBots(camelCase(name))].join(
+    " ",
+  );
   const rows = IN_ROOMS.filter(isOwn).map(({ when, expected }) => [
     when ?? "call it",
     ...Object.keys(IN_ROOM).map((who) => answerOf(expected[who as keyof typeof IN_ROOM])),
@@ -35,7 +41,18 @@ export function permissionsOf({ name, options }: Method): [string, ...string[]] 
   return [sentence, table(["who may", ...Object.values(IN_ROOM)], rows)];
 }
 
+function forBots(name: string): string[] {
+  return Object.entries(BY_SCOPE)
+    .filter(([, names]) => names.some((one) => one === name))
+    .map(([scope]) =>
+      scope === "any" ? "Bots may call it." : `A bot needs the scope \`${scope}\`.`,
+    );
+}
+
+/** The fixture has no app and no button, so these refusals come after the check of permissions. */
+const ALLOWED = ["ok", "away/action", "action"];
+
 function answerOf(expected: string): string {
-  if (expected === "ok") return "yes";
+  if (ALLOWED.includes(expected)) return "yes";
   return expected.startsWith("ok/") ? "in a public room" : "no";
 }

@@ -8,7 +8,7 @@ import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { membershipOf } from "../state/access.ts";
 import type { Source } from "../state/catch-up.ts";
 import { chunked, LAST_ID, pending } from "../state/catch-up.ts";
-import type { Rows } from "../state/context.ts";
+import type { ApplyContext, Rows } from "../state/context.ts";
 import { fitsPattern, foldPattern, pageSize, positionOf, scanPage } from "../state/paging.ts";
 import { ACCOUNTS, type AccountRow, REQUESTS } from "../state/tables.ts";
 import { accountChangedEvent, accountView } from "../state/views.ts";
@@ -57,21 +57,26 @@ const deleteAccount = write("deleteAccount", {
         "The instance owner can't be deleted while other accounts exist. Transfer ownership first.";
       throw new ParleyError("LAST_OWNER", message, { subject: "instance" });
     }
-    context.tell("onAccessEnded", account);
-    context.tell("onAccountDeleted", account);
-    if (state.stateVersion >= STATE_VERSION_0_3_0) state.requests.forgetAllOf(account.id);
-    // Whatever is not named here is erased.
-    const { id, createdAtMs, lastSeenMs, requestFloor, readsHidden } = account;
-    const kept = { id, createdAtMs, lastSeenMs, requestFloor, readsHidden, credentialsRevision };
-    state.saveAccount(account, { ...ACCOUNTS.blank, ...kept, deleted: true });
-    for (const roomId of [...state.roomIdsOf(id)].sort((x, y) => x - y)) {
-      const membership = membershipOf(context, roomId, account);
-      state.saveMember(membership.member, { readSeq: 0, readRevision: 0 });
-      exitRoom(context, membership, account, RoomRemovalReason.ROOM_REMOVAL_REASON_LEFT, id);
-    }
-    context.publishAccount(account);
+    eraseAccount(context, account);
   },
 });
+
+export function eraseAccount(context: ApplyContext, account: AccountRow): void {
+  const { state } = context;
+  context.tell("onAccessEnded", account);
+  context.tell("onAccountDeleted", account);
+  if (state.stateVersion >= STATE_VERSION_0_3_0) state.requests.forgetAllOf(account.id);
+  // Whatever is not named here is erased.
+  const { id, createdAtMs, lastSeenMs, requestFloor, readsHidden, credentialsRevision } = account;
+  const kept = { id, createdAtMs, lastSeenMs, requestFloor, readsHidden, credentialsRevision };
+  state.saveAccount(account, { ...ACCOUNTS.blank, ...kept, bot: account.bot, deleted: true });
+  for (const roomId of [...state.roomIdsOf(id)].sort((x, y) => x - y)) {
+    const membership = membershipOf(context, roomId, account);
+    state.saveMember(membership.member, { readSeq: 0, readRevision: 0 });
+    exitRoom(context, membership, account, RoomRemovalReason.ROOM_REMOVAL_REASON_LEFT, id);
+  }
+  context.publishAccount(account);
+}
 
 const listAccounts = read("listAccounts", {
   answer({ db }, _account, request) {

@@ -194,7 +194,8 @@ function placeView(
 ): Pick<ActivityItem, "roomId" | "threadRootSeq" | "root"> {
   const root = visibleMessage(asker, roomId, threadRootSeq);
   const isBlocked = root !== undefined && asker.blocked.includes(root.authorId);
-  return { roomId, threadRootSeq, root: isBlocked ? { ...root, body: "", attachments: [] } : root };
+  const unsaid = { body: "", attachments: [], card: undefined, previews: undefined };
+  return { roomId, threadRootSeq, root: isBlocked ? { ...root, ...unsaid } : root };
 }
 
 function visibleMessage(

@@ -40,7 +40,7 @@ const createAccount = write("createAccount", {
     const { state, revision, dateMs } = context;
     const { username, usernameKey, displayName } = command;
     const existing = state.usernameKeys.get(usernameKey);
-    if (existing !== undefined) {
+    if (existing !== undefined && !existing.bot) {
       const hasPassword = existing.passwordHash !== "";
       // Under another name, the link would go to somebody else.
       const isSamePerson = existing.displayName === displayName;
@@ -89,6 +89,7 @@ const transferOwnership = write("transferOwnership", {
     const heir = accountOf(context, accountId);
     if (heir.deactivated) throw accountDeactivated(heir);
     ensure(!heir.owner, "You already own this instance.");
+    ensure(!heir.bot, "A bot can't own the instance.");
     ensure(heir.passwordHash !== "", `${heir.username} has to set a password first.`);
     dropInvitesTo(context, 0);
     // The former owner knows every link's secret, and could take over those accounts.

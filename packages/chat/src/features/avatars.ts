@@ -15,6 +15,7 @@ import type { ApplyContext } from "../state/context.ts";
 import type { AccountRow } from "../state/tables.ts";
 import { accountView } from "../state/views.ts";
 import { STATE_VERSION_0_2_0 } from "../state-version.ts";
+import { manages } from "./bot-store.ts";
 
 export const AVATARS = new Table("avatars", {
   tag: 15,
@@ -46,8 +47,10 @@ const setAvatar = write("setAvatar", {
   apply(context, actor, { data, accountId, mediaType }) {
     const account = accountOf(context, accountId || actor.id);
     const version = data.length === 0 ? 0 : context.revision;
-    if (account !== actor && version !== 0) throw denied("You can only set your own picture.");
-    if (account !== actor) checkOwner(actor, "remove someone else's picture");
+    if (account !== actor && !manages(context.state, actor, account.id)) {
+      if (version !== 0) throw denied("You can only set your own picture.");
+      checkOwner(actor, "remove someone else's picture");
+    }
     if (version === 0) dropAvatar(context, account);
     else context.db.put(AVATARS, { accountId: account.id, version, mediaType, data });
     if (version !== account.avatarVersion)

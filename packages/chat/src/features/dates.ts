@@ -4,6 +4,7 @@ import { read } from "../operation.ts";
 import { scalar } from "../sql/database.ts";
 import { readableRoom } from "../state/access.ts";
 import type { Rows } from "../state/context.ts";
+import type { RoomRow } from "../state/tables.ts";
 
 const AT_SEQ = "FROM messages WHERE room_id = ? AND seq = ?";
 const SENT_AT = scalar(`SELECT sent_at_ms ${AT_SEQ}`);
@@ -15,11 +16,16 @@ const findMessageAt = read("findMessageAt", {
     const shown = (seq: number) => shownUpTo(context, roomId, seq);
     const first = (isReached: (seq: number) => boolean) =>
       firstAmong(floor + 1, room.lastSeq + 1, isReached);
-    const since = first((seq) => context.db.number(SENT_AT, roomId, seq) >= atMs);
+    const since = firstSince(context, room, floor, atMs);
     const wanted = Math.min(shown(since - 1) + 1, shown(room.lastSeq));
     return { seq: wanted > shown(floor) ? first((seq) => shown(seq) >= wanted) : 0 };
   },
 });
+
+/** The first message above `floor` that was sent at `atMs` or later, or else the one to come. */
+export function firstSince({ db }: Rows, room: RoomRow, floor: number, atMs: number): number {
+  return firstAmong(floor + 1, room.lastSeq + 1, (seq) => db.number(SENT_AT, room.id, seq) >= atMs);
+}
 
 /** The last message up to `seq` that the room's own list shows. A thread may be of any length. */
 export function lastShown(rows: Rows, roomId: number, seq: number): number {

@@ -2,14 +2,20 @@ import type { Feature } from "../feature.ts";
 import { ACCOUNTS_FEATURE } from "./accounts.ts";
 import { ACTIVITY_FEATURE } from "./activity.ts";
 import { ADMINISTRATION_FEATURE } from "./administration.ts";
+import { APP_EVENTS_FEATURE } from "./app-events.ts";
 import { AVATARS_FEATURE } from "./avatars.ts";
 import { BLOCKS_FEATURE } from "./blocks.ts";
+import { BOT_TOKENS_FEATURE } from "./bot-tokens.ts";
+import { BOTS_FEATURE } from "./bots.ts";
 import { DATES_FEATURE } from "./dates.ts";
 import { DIRECT_FEATURE } from "./direct.ts";
+import { EDITING_FEATURE } from "./editing.ts";
 import { FILES_FEATURE } from "./files.ts";
+import { INTERACTIONS_FEATURE } from "./interactions.ts";
 import { INVITES_FEATURE } from "./invites.ts";
 import { JOB_CURSORS_FEATURE } from "./job-cursors.ts";
 import { LATER_FEATURE } from "./later.ts";
+import { LINK_PREVIEWS_FEATURE } from "./link-previews.ts";
 import { MEMBERS_FEATURE } from "./members.ts";
 import { MENTION_HELP_FEATURE } from "./mention-help.ts";
 import { MENTIONS_FEATURE } from "./mentions.ts";
@@ -20,6 +26,8 @@ import { NOTIFICATIONS_FEATURE } from "./notifications.ts";
 import { PASSWORDS_FEATURE } from "./passwords.ts";
 import { PEOPLE_FEATURE } from "./people.ts";
 import { PINS_FEATURE } from "./pins.ts";
+import { POST_READS_FEATURE } from "./post-reads.ts";
+import { POSTS_FEATURE } from "./posts.ts";
 import { PREFERENCES_FEATURE } from "./preferences.ts";
 import { PROFILE_FEATURE } from "./profile.ts";
 import { PUSH_FEATURE } from "./push.ts";
@@ -79,4 +87,12 @@ export const FEATURES: readonly Feature[] = [
   NOTICES_FEATURE,
   ACTIVITY_FEATURE,
   PEOPLE_FEATURE,
+  EDITING_FEATURE,
+  BOTS_FEATURE,
+  BOT_TOKENS_FEATURE,
+  POSTS_FEATURE,
+  POST_READS_FEATURE,
+  APP_EVENTS_FEATURE,
+  INTERACTIONS_FEATURE,
+  LINK_PREVIEWS_FEATURE,
 ];

@@ -34,6 +34,7 @@ import {
   membershipOf,
   noRoom,
   readableRoom,
+  visibleRoom,
 } from "../state/access.ts";
 import type { Source } from "../state/catch-up.ts";
 import { chunked, LAST_ID, pending, since } from "../state/catch-up.ts";
@@ -94,7 +95,9 @@ const joinRoom = write("joinRoom", {
     const { state } = context;
     const invite = inviteHash.length > 0 && findInvite(state, hexOf(inviteHash));
     if (invite === undefined) throw noInvite();
-    const room = invite ? state.liveRoom(invite.roomId) : readableRoom(state, roomId, account).room;
+    const room = invite
+      ? state.liveRoom(invite.roomId)
+      : visibleRoom(state.room(roomId), state.memberRow(roomId, account.id));
     if (room === undefined || (roomId !== 0 && roomId !== room.id)) throw noRoom();
     if (state.member(room.id, account.id) === undefined) {
       if (state.memberRow(room.id, account.id)?.banned) throw bannedFromRoom();
@@ -102,8 +105,8 @@ const joinRoom = write("joinRoom", {
       checkRoomLimits(context, account.id, room);
       if (invite) spendInvite(context, invite);
       // An abandoned public room needs an owner again.
-      const role = state.hasActiveMember(room.id) ? ROOM_ROLE_MEMBER : ROOM_ROLE_OWNER;
-      admitMember(context, room, account, role);
+      const inherits = !account.bot && !state.hasActiveMember(room.id);
+      admitMember(context, room, account, inherits ? ROOM_ROLE_OWNER : ROOM_ROLE_MEMBER);
     }
     return { room: ownRoomView(context, room, account) };
   },
@@ -184,6 +187,7 @@ const setRole = write("setRole", {
     if (member === undefined) {
       throw notAMember(target);
     }
+    ensure(!target.bot || command.role !== ROOM_ROLE_OWNER, "A bot can't own a room.");
     if (command.role > member.role) checkNotDeactivated(context, target);
     if (member.role !== command.role) {
       const isOtherOwner = (one: MemberRow) =>

@@ -1,6 +1,5 @@
-// Sending, editing, deleting and reading messages. A plain send writes one row.
+// Sending and reading messages. A plain send writes one row.
 import {
-  EditResponse,
   encode,
   LIMITS,
   lengthDelimitedField,
@@ -11,23 +10,20 @@ import {
   type SendRequest,
   SendResponseFields,
 } from "@parley/protocol";
-import { checkId, checkSeq, denied, ensure, isId, isWhole, tooLarge } from "../checks.ts";
+import { checkId, checkSeq, ensure, isId, tooLarge } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { keptAfterAccount } from "../feature.ts";
 import { type RulesOf, read, write } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
-import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
 import { contentHash } from "../sql/hash.ts";
 import {
   checkNotBlocked,
   checkNotMuted,
   checkSomebodyReads,
   historyFloor,
-  isAdmin,
   type Membership,
   membershipOf,
   readableRoom,
-  visibleMessage,
 } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
 import { messagesWhere } from "../state/joins.ts";
@@ -38,12 +34,13 @@ import { MESSAGES, type MessageRow, SENDERS } from "../state/tables.ts";
 import { authorName } from "../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, VISIBLE } from "../text.ts";
-import { attachFiles, attachmentsWithout, checkFileIds, dropAttached } from "./files.ts";
+import { tellApps } from "./app-events.ts";
+import { attachFiles, checkFileIds } from "./files.ts";
 import { addMentions, correctCounts, type Mentions, mentionsOf, NO_MENTIONS } from "./mentions.ts";
 import { missedMessages } from "./missed-messages.ts";
 import { noteQuote } from "./notices.ts";
 import { tellQuoted } from "./quoted.ts";
-import { addReply, liveRoot, summaryWithout } from "./threads.ts";
+import { addReply, liveRoot } from "./threads.ts";
 import { repliesUpTo } from "./unread-counts.ts";
 
 const BETWEEN = "m.room_id = ? AND m.seq > ? AND m.seq < ? ORDER BY m.seq";
@@ -78,35 +75,51 @@ export const SEND = {
   // The message's row remembers its client id, even after deletion.
   retryKey: "idempotent",
   recognise(context, accountId, command) {
-    const { state } = context;
-    const row = state.messages.byClientId(accountId, command.clientMessageId);
-    if (row === undefined) return undefined;
-    if (row.contentHash !== sendContentHash(command)) {
-      throw new ParleyError("ID_REUSED", "The message's id was used for another message.");
-    }
-    return sendResponse(encode(Message, ownMessage(context, row)));
+    const message = sentBefore(context, accountId, command);
+    return message && sendResponse(encode(Message, message));
   },
-  apply(context, account, command) {
-    const { revision } = context;
-    const { roomId, threadRootSeq } = command;
-    const membership = checkMaySend(context, account, command);
-    const { room } = membership;
-    const root = threadRootSeq > 0 ? liveRoot(context, membership, threadRootSeq) : undefined;
-    const attachments = hasFiles(command) ? attachFiles(context, account, command) : null;
-    const mentions = hasMentions(command) ? mentionsOf(context, membership, command) : undefined;
-    const row = append(context, membership, command, attachments, mentions?.said);
-    const message = encode(Message, messageView(row, account.username));
-    if (row.replyToSeq > 0) tellQuoted(context, row);
-    context.toRoom(roomId, messageEvent(revision, message));
-    if (mentions) addMentions(context, row, mentions.called);
-    if (root) addReply(context, membership, root, row, mentions?.called.accountIds ?? []);
-    if (mentions) correctCounts(context, room, row);
-    if (row.replyToSeq > 0) noteQuote(context, room, row, mentions?.called);
-    return sendResponse(message);
-  },
+  apply: (context, account, command) => sendResponse(addMessage(context, account, command)),
 } satisfies RulesOf<"send">;
 
 const send = write("send", SEND);
+
+/** A send, or a bot's post. */
+export type NewMessage = SendCommand & Partial<Pick<MessageRow, "card" | "source">>;
+
+export function sentBefore(
+  context: ApplyContext,
+  accountId: number,
+  command: NewMessage,
+): Message | undefined {
+  const row = context.state.messages.byClientId(accountId, command.clientMessageId);
+  if (row === undefined) return undefined;
+  if (row.contentHash === sendContentHash(command)) return ownMessage(context, row);
+  throw new ParleyError("ID_REUSED", "The message's id was used for another message.");
+}
+
+/** Returns the encoded Message. */
+export function addMessage(
+  context: ApplyContext,
+  account: AccountRow,
+  command: NewMessage,
+): Uint8Array {
+  const { roomId, threadRootSeq } = command;
+  const membership = checkMaySend(context, account, command);
+  const { room } = membership;
+  const root = threadRootSeq > 0 ? liveRoot(context, membership, threadRootSeq) : undefined;
+  const attachments = hasFiles(command) ? attachFiles(context, account, command) : null;
+  const mentions = hasMentions(command) ? mentionsOf(context, membership, command) : undefined;
+  const row = append(context, membership, command, attachments, mentions?.said);
+  const message = encode(Message, messageView(row, account.username));
+  if (row.replyToSeq > 0) tellQuoted(context, row);
+  context.toRoom(roomId, messageEvent(context.revision, message));
+  if (mentions) addMentions(context, row, mentions.called);
+  if (root) addReply(context, membership, root, row, mentions?.called.accountIds ?? []);
+  if (mentions) correctCounts(context, room, row);
+  if (row.replyToSeq > 0) noteQuote(context, room, row, mentions?.called);
+  tellApps(context, "sent", row, account.id);
+  return message;
+}
 
 /** All of a send's refusals but those for its thread and its files. */
 export function checkMaySend(
@@ -143,7 +156,7 @@ export function sendDraft(request: SendRequest, mentions: Mentions): SendCommand
 function append(
   context: ApplyContext,
   { room, member: { roomId, accountId } }: Membership,
-  command: SendCommand,
+  command: NewMessage,
   attachments: Uint8Array | null,
   said: MentionList | undefined,
 ): MessageRow {
@@ -178,6 +191,9 @@ function append(
     authorRepliesSoFar: sender.replyCount + replies,
     thread: null,
     attachments,
+    card: command.card ?? null,
+    source: command.source ?? "",
+    previews: null,
   };
   state.messages.append(row);
   sender.sentCount = row.authorSeq;
@@ -190,118 +206,6 @@ function append(
   context.roomActivity(room);
   return row;
 }
-
-const edit = write("edit", {
-  since: ({ removedFileIds, allowEmptyBody }) =>
-    allowEmptyBody || removedFileIds.length > 0 ? STATE_VERSION_0_3_0 : VERSIONS_0_1_0.edit,
-  normalise(draft) {
-    if (draft.body !== "" || !draft.allowEmptyBody) validateBody(draft.body);
-    return draft;
-  },
-  check(command) {
-    checkId(command.roomId, "A room");
-    if (command.body !== "" || !command.allowEmptyBody) checkBody(command.body);
-    const { removedFileIds: ids } = command;
-    ensure(ids.length <= LIMITS.filesPerMessageMax && ids.every(isId), "A file is out of range.");
-    const isInRange = isId(command.seq) && isWhole(command.expectedVersion);
-    ensure(isInRange, "A sequence number or version is out of range.");
-  },
-  retryKey: ({ roomId, seq, body, expectedVersion, removedFileIds }) => [
-    roomId,
-    seq,
-    body,
-    expectedVersion,
-    ...removedFileIds,
-  ],
-  remember({ state, revision }, response) {
-    if (state.stateVersion < STATE_VERSION_0_2_0_EARLY) return response;
-    return EditResponse.encode({ message: undefined, revision }).finish();
-  },
-  repeat(context, { roomId, seq }, kept) {
-    const row = context.state.messages.bySeq(roomId, seq);
-    return { message: kept.message ?? (row && ownMessage(context, row)) };
-  },
-  apply(context, account, { roomId, seq, body, expectedVersion, removedFileIds }) {
-    const membership = membershipOf(context, roomId, account);
-    checkNotMuted(context, membership);
-    checkNotBlocked(context, membership);
-    const row = visibleMessage(context, membership, seq);
-    if (row.authorId !== account.id) throw denied(`Message ${seq} is not yours.`);
-    if (row.version !== expectedVersion)
-      throw new ParleyError(
-        "VERSION_CONFLICT",
-        "The message was edited elsewhere. Check it and try again.",
-      );
-    const attachments = attachmentsWithout(row, removedFileIds);
-    ensure(body !== "" || attachments !== null, "The message is empty.", "message");
-    dropAttached(context, row, removedFileIds);
-    const change = {
-      attachments,
-      body: storedBody(context, body),
-      version: row.version + 1,
-      editedAtMs: context.dateMs,
-    };
-    return { message: context.publishMessage(membership.room, row, change) };
-  },
-});
-
-const TOMBSTONE = {
-  body: "",
-  deleted: true,
-  reactions: null,
-  pinnedRevision: 0,
-  attachments: null,
-};
-
-/**
- * Deletes all of the messages or none. Admins may delete any that they see. Authors may also delete
- * their own below the history floor: people must be able to take back what they wrote.
- */
-const deleteMessages = write("delete", {
-  since: VERSIONS_0_1_0.delete,
-  check(command) {
-    const { deleteSeqsMax: max } = LIMITS;
-    checkId(command.roomId, "A room");
-    ensure(command.seqs.length > 0, "Name at least one message.");
-    if (command.seqs.length > max) throw tooLarge(`At most ${max} messages at once.`);
-    for (const seq of command.seqs) checkSeq(seq, 1);
-  },
-  retryKey: ({ roomId, seqs }) => [roomId, ...seqs],
-  apply(context, account, command) {
-    const { state, revision } = context;
-    const { room, member } = membershipOf(context, command.roomId, account);
-    const rows: MessageRow[] = [];
-    for (const seq of new Set(command.seqs)) {
-      const row = state.messages.bySeq(room.id, seq);
-      const isOwn = row?.authorId === account.id;
-      if (row === undefined || (!isOwn && seq <= historyFloor(room, member))) {
-        throw new ParleyError("MESSAGE_NOT_FOUND", `There is no message ${seq}.`);
-      }
-      if (!isOwn && !isAdmin(member)) {
-        throw denied(`Message ${seq} is not yours.`);
-      }
-      if (!row.deleted) rows.push(row);
-    }
-    const changed = new Map<number, MessageRow>();
-    for (const row of rows) {
-      changed.set(row.seq, state.messages.update(row, { ...TOMBSTONE, changedRevision: revision }));
-      context.tell("onMessageDeleted", row);
-    }
-    const replies = Map.groupBy(rows, (row) => row.threadRootSeq);
-    for (const rootSeq of replies.keys()) {
-      // An older tombstone must not change: clients lower their unread count for each they see.
-      const root = state.messages.bySeq(room.id, rootSeq);
-      if (root?.deleted === false) changed.set(rootSeq, root);
-    }
-    // One event for each message, even if it was deleted and also lost replies.
-    for (const row of [...changed.values()].sort((x, y) => x.seq - y.seq)) {
-      const lost = replies.get(row.seq);
-      context.publishMessage(room, row, lost ? { thread: summaryWithout(state, row, lost) } : {});
-    }
-    for (const row of rows) correctCounts(context, room, row);
-    return { deletedCount: rows.length };
-  },
-});
 
 /** In ascending order: the first ones with `afterSeq` or `fromStart`, otherwise the last ones. */
 const history = read("history", {
@@ -317,7 +221,7 @@ const history = read("history", {
   },
 });
 
-function checkBody(body: string): void {
+export function checkBody(body: string): void {
   const { bodyBytesMax: limit } = LIMITS;
   if (!body.isWellFormed()) throw new ParleyError("MALFORMED", "The message is not valid Unicode.");
   ensure(body !== "", "The message is empty.", "message");
@@ -334,7 +238,7 @@ export function validateBody(body: string): string {
 }
 
 /** Done in apply, so that a retry's command is the same in every version (P2). */
-function storedBody({ state }: ApplyContext, body: string): string {
+export function storedBody({ state }: ApplyContext, body: string): string {
   if (!body.includes("\r") || state.stateVersion < STATE_VERSION_0_3_0) return body;
   return body.replace(/\r\n?/g, "\n");
 }
@@ -347,9 +251,10 @@ function hasMentions({ mentionIds, mentionsRoom }: SendCommand): boolean {
   return mentionIds.length > 0 || mentionsRoom;
 }
 
-function sendContentHash(command: SendCommand): number {
+function sendContentHash(command: NewMessage): number {
   const { roomId, body, replyToSeq, threadRootSeq } = command;
-  const values = [roomId, body, replyToSeq];
+  // The same source may give another body, once a room that it names has been renamed.
+  const values = [roomId, command.source || body, replyToSeq];
   // Left out when 0, to match the hashes from before threads.
   if (threadRootSeq !== 0) values.push(threadRootSeq);
   values.push(...command.clientFileIds);
@@ -361,7 +266,7 @@ function sendResponse(message: Uint8Array): Uint8Array {
 }
 
 /** What a retry shows. Others' changes are hidden if the author can no longer see it. */
-function ownMessage({ state }: ApplyContext, row: MessageRow): Message {
+export function ownMessage({ state }: ApplyContext, row: MessageRow): Message {
   const member = state.member(row.roomId, row.authorId);
   const isSeen = member !== undefined && row.seq > historyFloor(state.room(row.roomId), member);
   const untouched = { changedRevision: 0, reactions: null, pinnedRevision: 0, thread: null };
@@ -370,7 +275,7 @@ function ownMessage({ state }: ApplyContext, row: MessageRow): Message {
 }
 
 export const MESSAGES_FEATURE: Feature = {
-  operations: [send, edit, deleteMessages, history],
+  operations: [send, history],
   tables: [
     keptAfterAccount(MESSAGES, "What somebody wrote stays part of the conversation."),
     keptAfterAccount(SENDERS, "It only counts messages, which stay."),

@@ -88,6 +88,7 @@ const setPassword = logged("setPassword", ResetPasswordResponse, {
     if (targetAccountId === 0) checkPasswordUnchanged(actor, credentialsRevision);
     else checkOwner(actor, "reset passwords");
     const target = accountOf(context, targetAccountId || actor.id);
+    checkPerson(target);
     replacePassword(context, target, passwordHash, keepSessionId);
   },
 });
@@ -128,10 +129,15 @@ export function saveWithLink(
 ): number {
   const { state, ageMs } = context;
   if (account.deactivated) throw accountDeactivated(account);
+  checkPerson(account);
   const linkHash = hexOf(secretHash);
   ensure(!linksOf(state).has(linkHash), "The secret is in use.");
   state.saveAccount(account, { linkHash, linkExpiresAtMs: ageMs + ttlMs });
   return dateAtAge(context, ageMs + ttlMs);
+}
+
+function checkPerson({ bot, username }: AccountRow): void {
+  ensure(!bot, `${username} is a bot. It has tokens instead of a password.`);
 }
 
 const usePasswordLink = write("usePasswordLink", {

@@ -12,6 +12,7 @@ import { reactionsOf } from "../state/messages.ts";
 import type { MessageRow } from "../state/tables.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, validateEmoji } from "../text.ts";
+import { tellApps } from "./app-events.ts";
 import { noteReaction, noteWithdrawal } from "./notices.ts";
 
 export const REACTIONS = new Table("reactions", {
@@ -35,7 +36,7 @@ const react = write("react", {
   },
   retryKey: ({ roomId, seq, emoji, add }) => [roomId, seq, emoji, add],
   apply(context, account, { roomId, seq, emoji: typed, add }) {
-    const { db, revision } = context;
+    const { state, db, revision } = context;
     const membership = membershipOf(context, roomId, account);
     if (add) checkNotMuted(context, membership);
     checkNotBlocked(context, membership);
@@ -44,7 +45,10 @@ const react = write("react", {
     const spellings = spellingsOf(context, typed, all);
     const [given] = spellings.flatMap((one) => db.get(GIVEN, row.id, one, account.id) ?? []);
     const emoji = given?.emoji ?? spellings[0] ?? typed;
-    if (add === (given !== undefined)) return { reactions: all };
+    if (add === (given !== undefined)) {
+      // The answer is remembered, so it says this only once every program does.
+      return { reactions: all, unchanged: state.stateVersion >= STATE_VERSION_0_3_0 || undefined };
+    }
     const reaction = all.find((one) => one.emoji === emoji) ?? { emoji, count: 0, accountIds: [] };
     if (given === undefined) {
       if (reaction.count === 0) all.push(reaction);
@@ -66,6 +70,7 @@ const react = write("react", {
     const reactions = all.filter(({ count }) => count > 0);
     const stored = reactions.length === 0 ? null : ReactionList.encode({ reactions }).finish();
     context.publishMessage(membership.room, row, { reactions: stored });
+    tellApps(context, add ? "reacted" : "unreacted", row, account.id, emoji);
     return { reactions };
   },
 });

@@ -61,7 +61,8 @@ export function scopeOf(context: ReadContext, account: AccountRow, request: Sear
     });
   });
   // An `@room` in a room that one is not in mentions other people.
-  const isWide = request.publicRooms && chosen.length === 0 && !query.has.has("mention");
+  const mayLookAround = request.publicRooms && !account.bot;
+  const isWide = mayLookAround && chosen.length === 0 && !query.has.has("mention");
   const floors = new Map(isWide ? publicIds(context, account).map((id) => [id, 0]) : []);
   for (const { room, floor } of chosen.length > 0 ? chosen : own) floors.set(room.id, floor);
   return { query, authorIds, floors };

@@ -807,7 +807,7 @@ const ORACLES: readonly (readonly [string, Oracle])[] = [
   ["has:pin hello", ({ isPinned, words }) => isPinned && words.includes("hello")],
   ["has:mention", ({ mentioned }, id) => mentioned.includes(id) || mentioned.includes(0)],
   ["has:file", ({ hasFiles }) => hasFiles],
-  ["has:link", () => false],
+  ["has:link", ({ words }) => words.includes("https")],
 ];
 
 test("the same as a naive scan finds, for everybody, after any log, however far the index is", () => {

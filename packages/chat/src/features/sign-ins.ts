@@ -74,15 +74,17 @@ const renewSessions = internalCommand("renewSessions", {
     const isInRange = isId(idleMs) && idleMs <= lifeMsMax && lifeMsMax <= TOKEN_TTL_MS_MAX;
     ensure(isInRange, "Invalid token lifetime.");
   },
-  apply({ state, changes, ageMs }, { sessionIds, idleMs, lifeMsMax }) {
+  apply({ state, changes, ageMs, dateMs }, { sessionIds, idleMs, lifeMsMax }) {
     for (const id of sessionIds) {
       const signIn = state.signIn(id);
       if (signIn === undefined || signIn.expiresAtMs <= ageMs) continue;
       // Until its first renewal, a sign-in expires `idleMs` after its start.
       const expiresAtMsMax = signIn.expiresAtMsMax || signIn.expiresAtMs - idleMs + lifeMsMax;
       const expiresAtMs = Math.min(ageMs + idleMs, expiresAtMsMax);
-      if (expiresAtMs < signIn.expiresAtMs) continue;
-      state.saveSignIn(signIn, { expiresAtMs, expiresAtMsMax });
+      // A bot's token never expires, and shows its last use instead.
+      if (signIn.grants !== 0) state.saveSignIn(signIn, { usedAtMs: dateMs });
+      else if (expiresAtMs < signIn.expiresAtMs) continue;
+      else state.saveSignIn(signIn, { expiresAtMs, expiresAtMsMax });
       changes.push(signInChange(signIn));
     }
   },
@@ -199,6 +201,7 @@ export function openSignIn(
   const surplus = others.slice(0, 1 - LIMITS.loginSessionsPerAccountMax);
   for (const old of surplus) closeSignIn(context, old, "unasked");
   const signIn = {
+    ...SIGN_INS.blank,
     id: revision,
     accountId: account.id,
     tokenHash: hexOf(tokenHash),

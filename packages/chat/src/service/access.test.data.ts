@@ -35,6 +35,9 @@ export const REASONS: Readonly<Record<string, string>> = {
   invalid: "INVALID_ARGUMENT",
   last: "LAST_OWNER",
   later: "LATER_NOT_FOUND",
+  room: "ROOM_NOT_FOUND",
+  away: "APP_UNAVAILABLE",
+  action: "ACTION_NOT_FOUND",
 };
 
 function rows<Column extends string>(columns: readonly Column[]) {
@@ -92,8 +95,25 @@ export const IN_ROOMS = [
   inRoom("setRole",           "outside  banned  denied    denied    denied  ok     direct",  ({ roomId }) => ({ roomId, username: "paul", role: ADMIN })),
   inRoom("updateRoom",        "outside  banned  denied    denied    ok      ok     direct",  ({ roomId }) => ({ roomId, topic: "news" }), "change the name or topic"),
   inRoom("updateRoom",        "outside  banned  denied    denied    denied  ok     direct",  ({ roomId, visibility }) => ({ roomId, visibility: visibility === PUBLIC ? PRIVATE : PUBLIC }), "change the visibility"),
+  inRoom("runCommand",        "room     room    muted     away/action away/action away/action action", ({ roomId }) => ({ roomId, name: "go" })),
+  inRoom("click",             "room     room    muted     action    action  action action", ({ roomId }) => ({ roomId, seq: 2, action: "go" })),
+  inRoom("createWebhook",     "outside  banned  denied    denied    ok      ok     direct",  ({ roomId }) => ({ roomId, secret: "w".repeat(22) })),
+  inRoom("listBots",          "denied   banned  denied    denied    ok      ok     denied",  ({ roomId }) => ({ roomId }), "list a room's webhooks"),
+  inRoom("removeLinkPreviews", "outside banned  denied    denied    denied  ok     denied",  ({ roomId }) => ({ roomId, seq: 2 }), "remove the previews of a message by the room owner"),
   inRoom("deleteRoom",        "outside  banned  denied    denied    denied  ok     direct",  ({ roomId }) => ({ roomId })),
 ];
+
+// What a bot's token must have. No bot may call an operation that is missing here.
+// biome-ignore format: a table
+export const BY_SCOPE: Readonly<Record<string, readonly OperationName[]>> = {
+  any:    ["leaveRoom", "listRooms", "getAccount"],
+  write:  ["send", "post", "updatePost", "postEphemeral", "edit", "delete", "openDirect", "openGroup", "updateProfile", "setAvatar"],
+  read:   ["history", "thread", "search", "download", "findMessageAt", "listPins", "listRoomEvents", "markRead", "unread"],
+  react:  ["react"],
+  files:  ["upload"],
+  people: ["listAccounts", "getPeople", "getAvatar", "listMembers"],
+  join:   ["joinRoom"],
+};
 
 // What is about no room.
 const elsewhere = rows(["anybody", "instance's owner"]);
@@ -156,6 +176,19 @@ export const ELSEWHERE = [
   elsewhere("setAvatar",          "denied   ok",      () => ({ accountId: 3 }), "remove the picture of somebody else"),
   elsewhere("setFileQuota",       "denied   ok",      () => ({ bytes: 2 ** 30 })),
   elsewhere("setRegistration",    "denied   ok",      () => ({ mode: CLOSED })),
+  elsewhere("createBot",          "denied   ok",      () => ({ name: "newcomer" })),
+  elsewhere("createBotToken",     "denied   ok",      ({ botId }) => ({ botId, kind: 1 as const, secret })),
+  elsewhere("revokeBotToken",     "denied   ok",      ({ botId }) => ({ tokenId: botId + 1 }), "revoke a token, unless it is of a room's webhook"),
+  elsewhere("updateBot",          "denied   ok",      ({ botId }) => ({ botId, displayName: "Robot" }), "change a bot that is not a room's webhook"),
+  elsewhere("deleteBot",          "denied   ok",      ({ botId }) => ({ botId }), "delete a bot that is not a room's webhook"),
+  elsewhere("listBots",           "denied   ok",      () => ({}), "list all bots"),
+  elsewhere("getLinkPreviews",    "ok       ok",      () => ({})),
+  elsewhere("setLinkPreviews",    "denied   ok",      () => ({ enabled: true })),
+  elsewhere("listCommands",       "ok       ok",      ({ roomId }) => ({ roomId })),
+  // Only bots may call these.
+  elsewhere("post",               "denied   denied",  ({ roomId }) => ({ roomId, body: "hi", clientMessageId: "hi" })),
+  elsewhere("updatePost",         "denied   denied",  ({ roomId }) => ({ roomId, seq: 2, body: "hi" })),
+  elsewhere("postEphemeral",      "denied   denied",  ({ roomId }) => ({ roomId, accountId: 2, body: "hi" })),
   elsewhere("changePassword",     "ok       ok",      (_, me) => ({ password: `${me}-password`, newPassword: password })),
   elsewhere("deleteAccount",      "ok       last",    (_, me) => ({ password: `${me}-password` })),
 ];

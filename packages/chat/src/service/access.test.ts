@@ -7,9 +7,10 @@ import {
   PermissionFixture,
   type Place,
   type PlaceName,
+  SCOPES,
   WHISPERS,
 } from "../../test/support/permission-fixture.ts";
-import { ELSEWHERE, IN_ROOMS, REASONS, type Row } from "./access.test.data.ts";
+import { BY_SCOPE, ELSEWHERE, IN_ROOMS, REASONS, type Row } from "./access.test.data.ts";
 
 let fixture: PermissionFixture;
 beforeAll(async () => {
@@ -95,11 +96,43 @@ test("what is about no room is for everybody, or for the instance's owner", asyn
 });
 
 test("without a sign-in that counts there is nothing but what needs none", async () => {
-  const guests = ["no sign-in", "garbage", "signed out", "revoked", "gone"];
+  const guests = ["no sign-in", "garbage", "signed out", "revoked", "gone", "app"];
   const asked = [...IN_ROOMS, ...ELSEWHERE].flatMap((row) => {
     const isOpen = OPERATIONS[row.name].auth === "none";
     const expected = isOpen ? (row as Row<"anybody">).expected.anybody : "UNAUTHENTICATED";
     return guests.map((who) => [who, row, "square", expected] as const);
   });
   expect(await differences(asked)).toEqual([]);
+});
+
+/** Some uses of an operation need more than the operation does. */
+function scopeOf({ name, request }: Row<string>): string | undefined {
+  const fields = request(fixture.places.square, "bot");
+  if (name === "listRooms" && "public" in fields) return "join";
+  if (name === "getAccount" && "username" in fields) return "people";
+  return Object.keys(BY_SCOPE).find((scope) => BY_SCOPE[scope]?.includes(name));
+}
+
+test("a bot's token does only what its scopes allow", async () => {
+  const rows = [...IN_ROOMS, ...ELSEWHERE].filter(({ name }) => OPERATIONS[name].auth !== "none");
+  for (const row of rows) {
+    for (const who of [...SCOPES, "bot"]) {
+      const needed = scopeOf(row);
+      const has = needed !== undefined && [who, "any"].includes(who === "bot" ? who : needed);
+      const { words } = await ask(who, row, fixture.places.square);
+      expect(words.includes('"subject":"scope"'), `${row.name} with ${who}`).toBe(!has);
+    }
+  }
+});
+
+test("with its scopes, a bot is a member in its rooms, and a stranger to the others", async () => {
+  const rows = IN_ROOMS.filter((row) => scopeOf(row) !== undefined);
+  const asked = rows.map((row) => ["bot", row, "square", row.expected.member] as const);
+  expect(await differences(asked)).toEqual([]);
+  const posts = ELSEWHERE.filter(({ name }) => /post/i.test(name));
+  for (const row of [...rows, ...posts]) {
+    const { outcome } = await ask("bot", row, fixture.places.attic);
+    expect(outcome, row.name).toMatch(/^(ROOM|FILE)_NOT_FOUND$/);
+  }
+  for (const row of ELSEWHERE) await ask("bot", row, fixture.places.attic);
 });

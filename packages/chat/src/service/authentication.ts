@@ -1,6 +1,9 @@
+import { BotTokenKind } from "@parley/protocol";
 import type { Identity, Patience, Tokens } from "../asked-node.ts";
 import { hexOf, NO_BYTES } from "../bytes.ts";
 import { unauthenticated } from "../checks.ts";
+import { CACHED_BOTS } from "../features/bot-store.ts";
+import { kindOf } from "../grants.ts";
 import { validateSecret } from "../text.ts";
 import { becomeCurrent, type Progress } from "./freshness.ts";
 import type { Clock, Sha256 } from "./ports.ts";
@@ -9,6 +12,7 @@ import type { Replica } from "./replica.ts";
 
 /** A token has 43 bytes; anything much longer is not one. */
 const TOKEN_LENGTH_MAX = 256;
+const API = BotTokenKind.BOT_TOKEN_KIND_API;
 const utf8 = new TextEncoder();
 
 export class Authentication implements Tokens {
@@ -37,12 +41,23 @@ export class Authentication implements Tokens {
     return secret === "" ? NO_BYTES : this.hashOf(validateSecret(secret));
   }
 
-  /** What this node knows of the token now; undefined = nothing, or it has expired. It is a use. */
-  lookUp(token: string): Identity | undefined {
+  /**
+   * What this node knows of the token now; undefined = nothing, or it has expired. It is a use. A
+   * webhook's or an app's token counts only where its `kind` is asked for.
+   */
+  lookUp(token: string, kind: BotTokenKind = API): Identity | undefined {
     if (token === "" || token.length > TOKEN_LENGTH_MAX) return undefined;
     const identity = this.byHash(this.hashOf(token));
-    if (identity !== undefined) this.#renewals.noteUse(identity.sessionId);
+    if (identity === undefined || kindOf(identity.bot?.grants ?? 0) !== kind) return undefined;
+    this.#renewals.noteUse(identity.sessionId);
     return identity;
+  }
+
+  /** The content is hashed first, so that no seal can be extended to a longer one. */
+  sealOf(botId: number, content: Uint8Array): Uint8Array | undefined {
+    const key = CACHED_BOTS.in(this.#replica.accessCache).get(botId)?.sealKey;
+    if (key === undefined) return undefined;
+    return this.#sha256(Buffer.concat([Buffer.from(key, "hex"), this.#sha256(content)]));
   }
 
   byHash(tokenHash: Uint8Array): Identity | undefined {
@@ -55,11 +70,11 @@ export class Authentication implements Tokens {
    * Looks again after catching up with the cluster. If catching up fails, its error stands:
    * UNAUTHENTICATED would make a client forget a token that another node knows.
    */
-  async lookUpCurrent(token: string, patience: Patience): Promise<Identity> {
+  async lookUpCurrent(token: string, patience: Patience, kind?: BotTokenKind): Promise<Identity> {
     if (token === "" || token.length > TOKEN_LENGTH_MAX) throw unauthenticated();
     const seen = this.#replica.appliedRevision;
     await becomeCurrent(this.#replica, this.#clock, patience);
-    const identity = this.#replica.appliedRevision > seen ? this.lookUp(token) : undefined;
+    const identity = this.#replica.appliedRevision > seen ? this.lookUp(token, kind) : undefined;
     if (identity === undefined) throw unauthenticated();
     return identity;
   }

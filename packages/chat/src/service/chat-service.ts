@@ -1,6 +1,7 @@
 // The chat as clients meet it, on one node: unary calls, sessions and event streams over one table
 // of operations, and the fan-out of what was applied. Transports turn it into gRPC and WebSocket.
 import {
+  BotScope,
   CLIENT_FRAME_BOUNDS,
   type Codec,
   decodeUntrusted,
@@ -13,7 +14,10 @@ import {
 } from "@parley/protocol";
 import type { Identity } from "../asked-node.ts";
 import { unauthenticated } from "../checks.ts";
+import { checkScope } from "../grants.ts";
+import { AppLinks } from "./app-links.ts";
 import { Authentication } from "./authentication.ts";
+import { BotGateway } from "./bot-gateway.ts";
 import type { CallContext, ServiceParts } from "./context.ts";
 import { Dispatcher } from "./dispatcher.ts";
 import { EventStream } from "./event-stream.ts";
@@ -47,6 +51,9 @@ export interface ServiceLoad {
 }
 
 export class ChatService {
+  /** For the edges that speak other chats' protocols. */
+  readonly bots: BotGateway;
+  readonly #apps: AppLinks;
   readonly #parts: ServiceParts;
   readonly #refusals: Refusals;
   readonly #renewals: Renewals;
@@ -67,15 +74,21 @@ export class ChatService {
     this.#renewals = new Renewals(parts);
     this.#reads = new Reads(parts);
     this.#writes = new Writes(parts);
+    this.#fanOut = new FanOut(replica, clock, parts.fanOutLimits);
+    const authentication = new Authentication(replica, clock, parts.sha256, this.#renewals);
+    this.#apps = new AppLinks({ ...parts, authentication, fanOut: this.#fanOut });
     this.#dispatcher = new Dispatcher({
       ...parts,
-      authentication: new Authentication(replica, clock, parts.sha256, this.#renewals),
+      authentication,
+      apps: this.#apps,
       reads: this.#reads,
       writes: this.#writes,
       refusals: this.#refusals,
       settings: { ...tuning, setupTokenHash, inviteOnlyByDefault },
     });
-    this.#fanOut = new FanOut(replica, clock, parts.fanOutLimits);
+    this.bots = new BotGateway(this.#dispatcher, this.#apps, clock, () =>
+      this.#refuseWhenClosing(),
+    );
     this.#receipts = new ReadReceipts({ replica, clock, fanOut: this.#fanOut });
     this.#expiries = new Expiries(parts);
     const flushScheduler = new FlushScheduler(clock);
@@ -112,6 +125,11 @@ export class ChatService {
       },
     });
     replica.onViewChanged(tellView);
+  }
+
+  /** Empty while the node doesn't know it. */
+  get clusterId(): string {
+    return this.#parts.replica.view().clusterId;
   }
 
   /** Checks tokens; the operators' service shares it. */
@@ -166,7 +184,11 @@ export class ChatService {
    * Subscribe: `sink` takes encoded Events. A failure ends the sink with a ParleyError; the call
    * itself never throws. `cancel` when the reader is gone.
    */
-  subscribe(requestBytes: Uint8Array, context: CallContext, sink: FrameSink): { cancel(): void } {
+  subscribe(
+    requestBytes: Uint8Array,
+    context: CallContext,
+    sink: FrameSink & { onAccepted?(): void },
+  ): { cancel(): void } {
     let stream: EventStream | undefined;
     let cancelled = false;
     const open = async () => {
@@ -179,6 +201,7 @@ export class ChatService {
       const deadlineMs = this.#parts.clock.monotonicMs() + LIMITS.behindWaitMsMax;
       const identity = await this.#authenticate({ ...context, deadlineMs });
       if (cancelled) return;
+      checkScope(identity, BotScope.BOT_SCOPE_READ);
       this.#refuseWhenClosing();
       if (this.#streams.size >= this.#parts.tuning.sessionsMax) {
         throw new ParleyError("OVERLOADED", "the node has too many event streams", {
@@ -197,6 +220,7 @@ export class ChatService {
         this.#streams.delete(ended),
       );
       this.#streams.add(stream);
+      sink.onAccepted?.();
       stream.start();
     };
     open().catch((cause: unknown) => {
@@ -218,6 +242,7 @@ export class ChatService {
   async close(graceMs: number): Promise<void> {
     const error = shuttingDown();
     this.#expiries.close();
+    this.#apps.close(error);
     for (const stream of [...this.#streams]) stream.fail(error);
     await this.#registry.close(graceMs);
     this.#sessionParts.presence.close();

@@ -15,6 +15,7 @@ import {
 import type { AccessCache } from "../access-cache.ts";
 import { type Actor, NOBODY } from "../actor.ts";
 import type {
+  Apps,
   AskedNode,
   Caller,
   Freshness,
@@ -26,6 +27,7 @@ import type {
 import { unauthenticated } from "../checks.ts";
 import { CountMap } from "../collections.ts";
 import { commandOf, ENTRIES, encodeResponse } from "../commands.ts";
+import { checkScope, scopeFor } from "../grants.ts";
 import type { CommandName, Entry, WriteName } from "../operation.ts";
 import { expectAnswer } from "../queries.ts";
 import { requestIdOf } from "../request-id.ts";
@@ -52,6 +54,7 @@ interface Parts {
   readonly random: Random;
   readonly hasher: PasswordHasher;
   readonly push?: PushPort | undefined;
+  readonly apps: Apps;
 }
 
 const prepareSend = ENTRIES.get("send")?.prepare as NonNullable<Entry["prepare"]>;
@@ -62,6 +65,7 @@ export class Dispatcher implements AskedNode {
   readonly credentials: Credentials;
   readonly reads: Reads;
   readonly push: PushPort | undefined;
+  readonly apps: Apps;
   readonly pendingUploads = new CountMap<number>();
   readonly command = commandOf;
   readonly #parts: Parts;
@@ -73,6 +77,7 @@ export class Dispatcher implements AskedNode {
     this.authentication = parts.authentication;
     this.reads = parts.reads;
     this.push = parts.push;
+    this.apps = parts.apps;
     this.credentials = new Credentials({ ...parts, submit: this.submit.bind(this) });
     this.#rate = new SendRate(parts.clock, parts.tuning);
   }
@@ -87,7 +92,8 @@ export class Dispatcher implements AskedNode {
    */
   execute(name: OperationName, request: object, caller: Caller): Promise<Uint8Array> {
     try {
-      const actor = OPERATIONS[name].auth === "account" ? this.#actorOf(caller) : NOBODY;
+      const needsToken = OPERATIONS[name].auth === "account";
+      const actor = needsToken ? this.#actorOf(caller, name, request) : NOBODY;
       const { serve, read } = ENTRIES.get(name) ?? {};
       if (serve) return serve(this, request, caller, actor);
       if (read) return this.#read(name, read, request as Freshness, caller, actor);
@@ -100,7 +106,7 @@ export class Dispatcher implements AskedNode {
   /** `execute` for a send, which promises would make 8 % dearer. Never throws. */
   send(request: SendRequest, caller: Caller, answer: Answer): void {
     try {
-      const actor = this.#actorOf(caller);
+      const actor = this.#actorOf(caller, "send", request);
       const draft = prepareSend(request, this, actor) as SendCommand;
       const command = commandOf("send", draft, actor);
       this.#rate.take(actor.accountId);
@@ -137,6 +143,10 @@ export class Dispatcher implements AskedNode {
       const resolve = (response: Uint8Array, revision: number) => done({ response, revision });
       this.#parts.writes.propose(command, caller, { resolve, reject });
     });
+  }
+
+  takeRate(accountId: number): void {
+    this.#rate.take(accountId);
   }
 
   requestId(given: string): string {
@@ -183,6 +193,10 @@ export class Dispatcher implements AskedNode {
     return this.#parts.random.bytes(count);
   }
 
+  wallMs(): number {
+    return Math.floor(this.#parts.clock.wallMs());
+  }
+
   /** Counts a failure, and returns it as the caller should get it. */
   refused(cause: unknown): ParleyError {
     const error = withLeader(cause, this.#parts.replica);
@@ -190,9 +204,10 @@ export class Dispatcher implements AskedNode {
     return error;
   }
 
-  #actorOf({ identity }: Caller): Actor {
-    if (identity !== undefined && !this.authentication.isExpired(identity)) return identity;
-    throw unauthenticated();
+  #actorOf({ identity }: Caller, name: OperationName, request: object): Actor {
+    if (identity === undefined || this.authentication.isExpired(identity)) throw unauthenticated();
+    if (identity.bot !== undefined) checkScope(identity, scopeFor(name, request));
+    return identity;
   }
 
   #knownId(username: string): number | undefined {

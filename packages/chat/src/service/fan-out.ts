@@ -55,7 +55,7 @@ export interface LiveSubscriber {
   readonly accountId: number;
   /** It has everything up to here already; deliveries at or below are not for it. */
   readonly liveAfter: number;
-  readonly outlet: Pick<Outlet, "event" | "notify">;
+  readonly outlet: Pick<Outlet, "event" | "notify" | "ephemeral">;
   /** Whether it has not asked for events of this kind. */
   skips?(event: Uint8Array): boolean;
   /** The log jumped (a snapshot was installed): it must catch up from where it is. */
@@ -116,6 +116,10 @@ export class FanOut implements AppliedListener {
     for (const accountId of this.#roomAccounts.of(roomId)) {
       yield* this.#byAccount.of(accountId);
     }
+  }
+
+  liveOf(accountId: number): Iterable<LiveSubscriber> {
+    return this.#byAccount.of(accountId);
   }
 
   onEntry(entry: AppliedEntry): void {

@@ -3,6 +3,7 @@
 import {
   ClusterView,
   type Codec,
+  Ephemeral,
   encode,
   envelope,
   GoAway,
@@ -34,6 +35,7 @@ export const clusterField = fieldOf(ServerFrameFields.cluster, ClusterView);
 export const positionsField = fieldOf(ServerFrameFields.positions, Positions);
 export const typistField = fieldOf(ServerFrameFields.typists, Typist);
 export const readReceiptsField = fieldOf(ServerFrameFields.readReceipts, ReadReceipts);
+export const ephemeralField = fieldOf(ServerFrameFields.ephemerals, Ephemeral);
 const pongField = fieldOf(ServerFrameFields.pong, Pong);
 const presenceField = fieldOf(ServerFrameFields.presence, PresenceNews);
 

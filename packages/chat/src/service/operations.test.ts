@@ -185,6 +185,23 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("bob", "sendScheduled", { id: scheduled.id });
   await say("bob", "removeLater", { id: reminder.id });
   await say("bob", "listRoomEvents", { roomId });
+  const botId = (await say("ann", "createBot", { name: "bot" })).account?.id ?? 0;
+  const made = await say("ann", "createBotToken", { botId, kind: 1, secret: inviteSecret });
+  await say("ann", "createWebhook", { roomId, secret: inviteSecret });
+  await say("ann", "updateBot", { botId, commands: { commands: [{ name: "go", about: "" }] } });
+  await say("ann", "inviteMember", { roomId, username: "bot" });
+  await say("ann", "listBots", {});
+  await say("bob", "listCommands", { roomId });
+  await say("bob", "runCommand", { roomId, name: "go" });
+  await say("bob", "click", { roomId, seq: 1, action: "go" });
+  await say("bob", "post", { roomId, body: "beep", clientMessageId: "beep" });
+  await say("bob", "updatePost", { roomId, seq: 1, body: "beep" });
+  await say("bob", "postEphemeral", { roomId, body: "beep" });
+  await say("ann", "revokeBotToken", { tokenId: made.token?.id ?? 0 });
+  await say("ann", "deleteBot", { botId });
+  await say("ann", "setLinkPreviews", { enabled: true });
+  await say("bob", "getLinkPreviews", {});
+  await say("ann", "removeLinkPreviews", { roomId, seq: 1 });
   await say("bob", "leaveRoom", { roomId });
   await say("ann", "listRooms", {});
   await say("ann", "deleteRoom", { roomId: secret.room?.id ?? 0 });
@@ -211,8 +228,8 @@ function unaryAsk(world: World): Ask {
   const tokens = new Map<string, string>();
   return async (who, name, request) => {
     const response = await world.call(name, request, tokens.get(who));
-    const { token } = response as { token?: string };
-    if (token !== undefined) tokens.set(who, token);
+    const { token } = response as { token?: unknown };
+    if (typeof token === "string") tokens.set(who, token);
     return response;
   };
 }
@@ -290,6 +307,11 @@ test("the answers of the script are what they should be", async () => {
       "history ROOM_NOT_FOUND",
       "search INVALID_ARGUMENT",
       "deleteAccount WRONG_CREDENTIALS",
+      "runCommand APP_UNAVAILABLE",
+      "click ACTION_NOT_FOUND",
+      "post PERMISSION_DENIED",
+      "updatePost PERMISSION_DENIED",
+      "postEphemeral PERMISSION_DENIED",
     ].sort(),
   );
   const [first] = answers.get("send") as ResponseOf<"send">[];

@@ -1,5 +1,6 @@
 // Use prolongs a sign-in. Each node notes which of the sign-ins that it serves are due, and
-// proposes them together a moment later. No request waits for that.
+// proposes them together a moment later. No request waits for that. Of a bot's token, which never
+// expires, the same command notes the last use.
 
 import { NOBODY } from "../actor.ts";
 import { commandOf } from "../commands.ts";
@@ -11,6 +12,7 @@ import type { Replica } from "./replica.ts";
 
 const GATHER_MS = 1_000;
 const QUORUM_MS_MAX = 5_000;
+const BOT_USE_STEP_MS = 10 * 60_000;
 
 interface Parts {
   readonly replica: Pick<Replica, "accessCache" | "propose">;
@@ -45,10 +47,11 @@ export class Renewals {
   }
 
   #isDue(signInId: number): boolean {
-    const { tuning, replica } = this.#parts;
+    const { tuning, replica, clock } = this.#parts;
     const { time, stateVersion } = replica.accessCache;
-    if (tuning.tokenTtlMs !== 0 || stateVersion < STATE_VERSION_0_3_0) return false;
     const signIn = replica.accessCache.signIn(signInId);
+    if (signIn?.bot) return Math.abs(clock.wallMs() - signIn.bot.usedAtMs) >= BOT_USE_STEP_MS;
+    if (tuning.tokenTtlMs !== 0 || stateVersion < STATE_VERSION_0_3_0) return false;
     if (signIn === undefined || signIn.expiresAtMs === signIn.expiresAtMsMax) return false;
     const leftMs = signIn.expiresAtMs - time.ageMs;
     return leftMs > 0 && leftMs <= tuning.signInIdleMs - tuning.signInRenewalMs;

@@ -1,6 +1,6 @@
 // What the chat service sees of the replicated log.
 import type { Proposer as LogProposer, ProposeOptions } from "@parley/cluster";
-import type { ClusterView, Command, Positions, StatusResponse } from "@parley/protocol";
+import type { AppSignal, ClusterView, Command, Positions, StatusResponse } from "@parley/protocol";
 import type { AccessCache } from "../access-cache.ts";
 import type { AppliedEntry } from "../entries.ts";
 import type { AccessChange } from "../state/changes.ts";
@@ -55,8 +55,13 @@ export interface Replica {
   tellTyping(roomId: number, accountId: number, threadRootSeq?: number): void;
   /** Called with what another node says of its clients. */
   onTyping(listener: TypingListener): void;
+
+  /** Tells one other node, or else all, something about apps: at once, and perhaps in vain. */
+  tellApps(signal: AppSignal, peerId?: number): void;
+  onApps(listener: AppListener): void;
 }
 
+export type AppListener = (signal: AppSignal, peerId: number) => void;
 export type PresenceListener = (accountId: number) => void;
 export type TypingListener = (roomId: number, accountId: number, threadRootSeq?: number) => void;
 

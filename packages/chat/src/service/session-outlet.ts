@@ -77,6 +77,12 @@ export class SessionOutlet implements Outlet, PresenceWatcher {
     this.#flushIfSeen();
   }
 
+  ephemeral(field: Uint8Array): void {
+    if (this.#session.hasEnded) return;
+    this.#writer.add(field);
+    this.flush();
+  }
+
   presence(news: PresenceNews, isAsked = false): void {
     if (this.#session.hasEnded) return;
     this.#writer.presence(news);

@@ -5,6 +5,7 @@
 // This file is long because a session is one state machine, and every step must see whether another
 // has just ended it.
 import {
+  BotScope,
   CLIENT_FRAME_BOUNDS,
   ClientFrame,
   decodeUntrusted,
@@ -17,6 +18,7 @@ import {
 } from "@parley/protocol";
 import type { Identity } from "../asked-node.ts";
 import { unauthenticated } from "../checks.ts";
+import { hasScope } from "../grants.ts";
 import type { Dispatcher } from "./dispatcher.ts";
 import type { Flushable, FlushScheduler } from "./flush-scheduler.ts";
 import { FrameWriter } from "./frame-writer.ts";
@@ -199,7 +201,8 @@ export class Session implements SessionHandler, Flushable {
 
   #watch(accountIds: readonly number[]): void {
     if (accountIds.length > LIMITS.watchedAccountsMax) this.leave("TOO_LARGE");
-    else if (this.#isServed) this.#parts.presenceWatch.watch(this.#outlet, accountIds);
+    else if (this.#isServed && hasScope(this.#identity, BotScope.BOT_SCOPE_PEOPLE))
+      this.#parts.presenceWatch.watch(this.#outlet, accountIds);
   }
 
   /** Signed in, and neither revoked nor ended. */
@@ -227,6 +230,10 @@ export class Session implements SessionHandler, Flushable {
 
   #welcome(hello: Hello, identity: Identity | undefined): void {
     const { replica, clock, nodeId, fanOut } = this.#parts;
+    if (hello.subscribe && !hasScope(identity, BotScope.BOT_SCOPE_READ)) {
+      this.leave("PERMISSION_DENIED");
+      return;
+    }
     if (identity !== undefined) this.#signIn(identity);
     const cluster = replica.view();
     this.#writer.startCursor(0);

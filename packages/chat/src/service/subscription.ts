@@ -22,6 +22,8 @@ export interface Outlet {
   event(revision: number, event: SharedEvent, isForFew?: boolean): void;
   /** A `typistField` or a `readReceiptsField`. It is dropped unless the client shows that room. */
   notify(kind: "typist" | "receipts", roomId: number, field: Uint8Array): void;
+  /** An `ephemeralField`. A stream of events has no place for it. */
+  ephemeral?(field: Uint8Array): void;
   /** It has caught up. */
   live(): void;
   /** Writes what was gathered, then the subscription's position. */

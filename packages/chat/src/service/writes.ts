@@ -36,6 +36,9 @@ function costOf({ op }: Command, accessCache: AccessCache): number {
       const { body, threadRootSeq } = op.value;
       return 20 + costOfText(body) + (threadRootSeq > 0 ? 200 : 0);
     }
+    case "post":
+      return 200 + costOfText(op.value.body) + (op.value.source.length >> 6);
+    case "updatePost":
     case "edit":
       return 2_000 + 2 * costOfText(op.value.body);
     case "delete":

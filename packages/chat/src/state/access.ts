@@ -94,19 +94,20 @@ function isKnown(room: RoomRow | undefined, member: MemberRow | undefined): room
   return room !== undefined && !room.deleted && (isMember || isPublic(room));
 }
 
-function visibleRoom(room: RoomRow | undefined, member: MemberRow | undefined): RoomRow {
+export function visibleRoom(room: RoomRow | undefined, member: MemberRow | undefined): RoomRow {
   if (!isKnown(room, member)) throw noRoom();
   if (member?.banned) throw bannedFromRoom();
   return room;
 }
 
-/** `role` is 0 for an outsider who looks into a public room. */
+/** `role` is 0 for an outsider who looks into a public room, which a bot may not do. */
 export function readableRoom(
   rows: Rows,
   roomId: number,
   account: AccountRow,
 ): { room: RoomRow; role: number; floor: number } {
   const member = rows.memberRow(roomId, account.id);
+  if (account.bot && !member?.role) throw noRoom();
   const room = visibleRoom(rows.room(roomId), member);
   return { room, role: member?.role ?? 0, floor: historyFloor(room, member) };
 }
@@ -119,6 +120,7 @@ export function canSeeMessage(
   { id }: Pick<AccountRow, "id">,
 ): boolean {
   const [room, member] = [rows.room(roomId), rows.memberRow(roomId, id)];
+  if (!member?.role && rows.account(id)?.bot) return false;
   return isKnown(room, member) && !member?.banned && seq > historyFloor(room, member);
 }
 

@@ -31,9 +31,16 @@ type Part<Row, Field extends keyof Row> = Readonly<Pick<Row, Field>>;
 
 type CachedAccount = Part<AccountRow, "username" | "displayName" | "owner" | "deleted"> &
   Part<AccountRow, "lastSeenMs" | "credentialsRevision" | "readsHidden"> &
-  Part<Account, "avatarVersion" | "status" | "deactivated"> & { readonly usernameKey: string };
+  Part<Account, "avatarVersion" | "status" | "deactivated" | "bot"> & {
+    readonly usernameKey: string;
+  };
 
-type CachedSignIn = Part<SignInRow, "accountId" | "tokenHash" | "expiresAtMs" | "expiresAtMsMax">;
+type CachedSignIn = Part<
+  SignInRow,
+  "accountId" | "tokenHash" | "expiresAtMs" | "expiresAtMsMax"
+> & {
+  readonly bot?: Part<SignInRow, "grants" | "roomId" | "usedAtMs"> | undefined;
+};
 
 type CachedRoom = Part<RoomRow, "visibility" | "deleted" | "historyOpenedRevision">;
 

@@ -169,6 +169,7 @@ export function accountChange(account: AccountRow): AccessChange {
     credentialsRevision: account.credentialsRevision,
     readsHidden: account.readsHidden,
     deactivated: account.deactivated || undefined,
+    bot: account.bot || undefined,
     ...profileView(account),
   };
 }
@@ -179,7 +180,9 @@ export function blockedChange(account: AccountRow): AccessChange {
 
 export function signInChange(signIn: SignInRow): AccessChange {
   const { id: sessionId, accountId, tokenHash, expiresAtMs, expiresAtMsMax } = signIn;
-  return { kind: "sign-in", sessionId, accountId, tokenHash, expiresAtMs, expiresAtMsMax };
+  const { grants, roomId, usedAtMs } = signIn;
+  const bot = grants === 0 ? undefined : { grants, roomId, usedAtMs };
+  return { kind: "sign-in", sessionId, accountId, tokenHash, expiresAtMs, expiresAtMsMax, bot };
 }
 
 export function roomChange(room: RoomRow): AccessChange {

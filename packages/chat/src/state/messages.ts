@@ -1,14 +1,18 @@
 // Messages as they are stored, and as clients see them in events and answers alike (P5).
 import {
   AttachmentList,
+  Card,
   EventFields,
   envelope,
+  LIMITS,
+  LinkPreviews,
   MentionList,
   type Message,
   type Reaction,
   ReactionList,
   ThreadSummary,
 } from "@parley/protocol";
+import { cutToBytes } from "@parley/protocol/cards";
 import { isSameText, type SearchIndex, type Text } from "../search/segments.ts";
 import { type HashedConnection, query, scalar } from "../sql/database.ts";
 import { hashValues } from "../sql/hash.ts";
@@ -45,7 +49,8 @@ interface Author {
 
 /** 30 bits, which V8 holds without allocating. */
 const hashOf = (id: string): number => hashValues(0, [id]).a >> 2;
-const bytesOf = ({ body }: Text): number => 512 + 2 * body.length;
+const bytesOf = ({ body, card, source }: MessageRow): number =>
+  512 + 2 * (body.length + source.length) + (card?.length ?? 0);
 
 /**
  * Recent client ids stay in memory, so a send asks SQLite neither whether it is new (P2) nor for
@@ -61,7 +66,7 @@ export class MessageStore {
    * All messages after `#freshAfter`, so that the search index need not read them back. That would
    * make a send up to 8 % dearer.
    */
-  #fresh: Text[] = [];
+  #fresh: MessageRow[] = [];
   #freshAfter: number;
   #freshBytes = 0;
 
@@ -138,6 +143,8 @@ export class MessageStore {
   }
 }
 
+/** A card and its words together. With more, a page of history might not fit into a frame. */
+const SHOWN_BYTES_MAX = LIMITS.cardBytesMax + 1_024;
 const NO_MENTIONS: MentionList = { accountIds: [], room: false, silentIds: [] };
 
 /** `author`: the username, or the name of a deleted account. */
@@ -150,7 +157,7 @@ export function messageView(row: MessageRow, author: string): Message {
     revision: row.changedRevision === 0 ? row.id : row.changedRevision,
     authorId: row.authorId,
     author,
-    body: row.body,
+    body: row.card === null ? row.body : cutToBytes(row.body, SHOWN_BYTES_MAX - row.card.length),
     sentAtMs: row.sentAtMs,
     clientMessageId: row.clientMessageId,
     deleted: row.deleted,
@@ -164,6 +171,8 @@ export function messageView(row: MessageRow, author: string): Message {
     threadRootSeq: row.threadRootSeq,
     thread: row.thread === null ? undefined : ThreadSummary.decode(row.thread),
     attachments: row.attachments === null ? [] : AttachmentList.decode(row.attachments).attachments,
+    card: row.card === null ? undefined : Card.decode(row.card),
+    previews: row.previews?.length ? LinkPreviews.decode(row.previews) : undefined,
   };
 }
 

@@ -39,6 +39,8 @@ export const ACCOUNTS = new Table("accounts", {
     statusUntilMs: int,
     /** The last change of its saved messages. */
     savedRevision: int,
+    /** A program uses it. It has no password. */
+    bot: bool,
   },
   addedFrom: "linkHash",
   unique: { accounts_by_name: "(username_key) WHERE username_key IS NOT NULL" },
@@ -58,6 +60,12 @@ export const SIGN_INS = new Table("sessions", {
     expiresAtMs: int,
     /** How far use can prolong it; 0 = its first renewal decides. */
     expiresAtMsMax: int,
+    /** What a bot's token may do, as in grants.ts; 0 = it is a person's sign-in. */
+    grants: int,
+    /** Where a webhook posts. */
+    roomId: int,
+    /** The date of a bot's token's last use. */
+    usedAtMs: int,
   },
   addedFrom: "expiresAtMsMax",
   indexes: { sessions_by_account: "(account_id)" },
@@ -196,6 +204,12 @@ export const MESSAGES = new Table("messages", {
     thread: blobOrNull,
     /** An encoded AttachmentList. */
     attachments: blobOrNull,
+    /** An encoded Card. The body has its words. */
+    card: blobOrNull,
+    /** What a bot has made the message from. */
+    source: text,
+    /** An encoded LinkPreviews. If it is empty, the message gets no more. */
+    previews: blobOrNull,
   },
   addedFrom: "version",
   unique: {

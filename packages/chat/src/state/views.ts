@@ -34,6 +34,7 @@ export function accountView(row: AccountRow): Account {
     deleted: row.deleted,
     readsHidden: row.readsHidden,
     deactivated: row.deactivated || undefined,
+    bot: row.bot || undefined,
     ...profileView(row),
   };
 }

@@ -1,6 +1,8 @@
 // Rooms with all kinds of people, for permission tests. Each successful write is undone by
 // replaying the log into a fresh world.
 import {
+  BotScope,
+  BotTokenKind,
   OPERATIONS,
   type OperationName,
   ParleyError,
@@ -25,6 +27,8 @@ export const PEOPLE = [
   ...["root", "owner", "admin", "member", "muted", "stranger", "banned", "removed"],
   ...["paul", "nina", "blocker", "blocked", "gone"],
 ] as const;
+/** Each names a token of the bot that has only this scope. That of "bot" has all. */
+export const SCOPES = ["write", "read", "react", "files", "people", "join"] as const;
 type Person = (typeof PEOPLE)[number];
 
 /** Texts that only some may be shown. */
@@ -45,6 +49,8 @@ export interface Place {
   /** A message that paul has scheduled, and its time. */
   readonly laterId: number;
   readonly dueAtMs: number;
+  /** A bot that is in the square. Its first token has the next id. */
+  readonly botId: number;
 }
 
 /** Public, private, direct, direct with a block, and ids that don't exist. */
@@ -121,6 +127,7 @@ export class PermissionFixture {
     const reply = (who: Person, roomId: number) =>
       as(who, "send", { roomId, threadRootSeq: 2, body: "yes", clientMessageId: `${roomId} yes` });
     const dueAtMs = Math.floor(world.clock.wallMs()) + 3_600_000;
+    const botId = await addBot(world, tokens);
     const furnish = async (name: string, visibility: 1 | 2, topic: string, words: string[]) => {
       const { room } = await as("owner", "createRoom", { name, visibility, topic });
       const roomId = room?.id ?? 0;
@@ -137,7 +144,7 @@ export class PermissionFixture {
       const invite = { roomId, secret: `${name}-`.padEnd(22, "x") };
       const inviteId = (await as("owner", "createInvite", invite)).invite?.id ?? 0;
       const { id: laterId } = await as("paul", "scheduleMessage", { roomId, body: "hi", dueAtMs });
-      return { roomId, visibility, fileId, inviteId, laterId, dueAtMs };
+      return { roomId, visibility, fileId, inviteId, laterId, dueAtMs, botId };
     };
     const talk = async (one: Person, other: Person, text: string) => {
       const { room } = await as(one, "openDirect", { username: other });
@@ -152,9 +159,11 @@ export class PermissionFixture {
         inviteId: 0,
         laterId: 0,
         dueAtMs,
+        botId,
       };
     };
     const square = await furnish("Square", ROOM_VISIBILITY_PUBLIC, "all", ["hello", "hello again"]);
+    await as("owner", "inviteMember", { roomId: square.roomId, username: "robot" });
     const [before = "", since = "", topic = ""] = Object.keys(WHISPERS);
     const attic = await furnish("Attic", ROOM_VISIBILITY_PRIVATE, topic, [before, since]);
     const pair = await talk("owner", "admin", "whisper between two");
@@ -173,4 +182,23 @@ export class PermissionFixture {
     await as("gone", "deleteAccount", { password: "gone-password" });
     return new PermissionFixture(world, tokens, { square, attic, pair, apart, nowhere });
   }
+}
+
+async function addBot(world: World, tokens: Map<string, string>): Promise<number> {
+  const root = tokens.get("root");
+  const botId = (await world.call("createBot", { name: "robot" }, root)).account?.id ?? 0;
+  const add = async (name: string, kind: BotTokenKind, scopes: BotScope[] = []) => {
+    const secret = name.padEnd(22, "x");
+    await world.call("createBotToken", { botId, kind, secret, scopes }, root);
+    tokens.set(name, (kind === BotTokenKind.BOT_TOKEN_KIND_APP ? "xapp-" : "xoxb-") + secret);
+  };
+  await add("bot", BotTokenKind.BOT_TOKEN_KIND_API);
+  await add("app", BotTokenKind.BOT_TOKEN_KIND_APP);
+  for (const name of SCOPES) {
+    const scope = BotScope[`BOT_SCOPE_${name.toUpperCase()}` as keyof typeof BotScope];
+    await add(name, BotTokenKind.BOT_TOKEN_KIND_API, [scope]);
+  }
+  const commands = { commands: [{ name: "go", about: "" }] };
+  await world.call("updateBot", { botId, commands }, root);
+  return botId;
 }

@@ -207,6 +207,10 @@ export class SingleLog implements Replica {
     this.hearTyping = listener;
   }
 
+  tellApps(): void {}
+
+  onApps(): void {}
+
   #read(query: ChatQuery): Promise<ChatAnswer> {
     return new Promise((resolve, reject) => {
       this.#clock.after(this.readDelayMs, () => {

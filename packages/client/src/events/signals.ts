@@ -1,5 +1,11 @@
-// Ephemeral traffic that is in no log: typing, read receipts and presence.
-import { LIMITS, type PresenceNews, type ReadReceipts, type ServerFrame } from "@parley/protocol";
+// Traffic that is in no log: typing, read receipts, presence, and bots' ephemeral messages.
+import {
+  type Ephemeral,
+  LIMITS,
+  type PresenceNews,
+  type ReadReceipts,
+  type ServerFrame,
+} from "@parley/protocol";
 import type { Connection } from "../connection/connection.ts";
 import type { Link } from "../connection/link.ts";
 import type { Clock } from "../ports.ts";
@@ -23,6 +29,7 @@ export class Signals {
   readonly onTyping = new Listeners<TypingNews>();
   readonly onReadReceipts = new Listeners<ReadReceipts>();
   readonly onPresence = new Listeners<PresenceNews>();
+  readonly onEphemeral = new Listeners<Ephemeral>();
   /** When our own typing was last announced, by room, oldest first. */
   readonly typedAtMs = new Map<number, number>();
   readonly #clock: Clock;
@@ -56,6 +63,7 @@ export class Signals {
   takeNews(frame: ServerFrame): void {
     for (const typist of frame.typists) this.onTyping.emit({ kind: "types", ...typist });
     for (const receipts of frame.readReceipts) this.onReadReceipts.emit(receipts);
+    for (const ephemeral of frame.ephemerals) this.onEphemeral.emit(ephemeral);
     for (const { event } of frame.events) {
       if (event?.$case !== "message") continue;
       const { roomId, authorId: accountId } = event.value;

@@ -1,6 +1,15 @@
 // The features of the SDK, one line each, with what they give to applications.
 export { ActivityList, type ActivityOptions, type ActivityPages, activityKey } from "./activity.ts";
 export { BlockedAccounts } from "./blocking.ts";
+export {
+  addBotTo,
+  addBotToken,
+  commandOfLine,
+  curlLineFor,
+  Ephemerals,
+  listBots,
+  webhookPath,
+} from "./bots.ts";
 export { LaterList } from "./later.ts";
 export { ownTimeZone, timeIn } from "./local-time.ts";
 export { bannedFrom, mayNotWrite } from "./moderation.ts";

@@ -4,6 +4,7 @@
 export const COMMAND_SYNTAX = {
   none: /^$/,
   any: /^(.*)$/,
+  lines: /^(.*)$/s,
   off: /^(?:on|(off))?$/i,
   name: /^#?(.+)$/,
   newRoom: /^#?(.+?)( private)?$/i,

@@ -17,12 +17,30 @@ export const LIMITS = {
   firstLinkTtlMsMax: 7776000000,
   /** That link, if the request names no lifetime. */
   firstLinkTtlMsDefault: 2592000000,
+  /** The events that wait for one app. Beyond that, the oldest are dropped. */
+  appBacklogEventsMax: 10000,
+  /** How long an event waits for its app. */
+  appBacklogMsMax: 86400000,
+  /** How long an app may take to acknowledge an event, a command or a click. */
+  appAnswerMsMax: 3000,
   /** A picture. */
   avatarBytesMax: 65536,
   /** Its longer side. */
   avatarSidePixelsMax: 512,
   /** The accounts that one account can block. */
   blockedPerAccountMax: 500,
+  /** The bots and webhooks that one person has made. */
+  botsPerAccountMax: 200,
+  /** The webhooks that a room's admins can add. */
+  webhooksPerRoomMax: 20,
+  /** One bot's tokens. */
+  botTokensMax: 50,
+  /** One bot's slash commands. */
+  botCommandsMax: 25,
+  /** What a slash command says about itself. */
+  botCommandAboutBytesMax: 128,
+  /** An app's request URL. */
+  requestUrlBytesMax: 1024,
   /** The smallest group, including the caller. */
   groupMembersMin: 3,
   /** The largest group, including the caller. */
@@ -69,6 +87,14 @@ export const LIMITS = {
   laterMsMax: 31536000000,
   /** A reminder's text. */
   reminderBytesMax: 500,
+  /** The links of one message that get a preview. */
+  linkPreviewsMax: 3,
+  /** A link that gets a preview. */
+  linkPreviewUrlBytesMax: 400,
+  /** A preview's title, and likewise its description. */
+  linkPreviewTextBytesMax: 240,
+  /** A preview's picture. */
+  linkPictureBytesMax: 1048576,
   /** The rooms that one account can be in. */
   roomsPerAccountMax: 5000,
   /** The members of one room. */
@@ -113,6 +139,12 @@ export const LIMITS = {
   pinsPageMax: 50,
   /** That page, if the request names no size. */
   pinsPageDefault: 50,
+  /** A card, encoded. */
+  cardBytesMax: 16384,
+  /** The sections, parts, cells, buttons and spans of one card. */
+  cardElementsMax: 1500,
+  /** What a post was made from. */
+  postSourceBytesMax: 49152,
   /** A job title. */
   jobTitleBytesMax: 128,
   /** The URL of a subscription. */

@@ -39,6 +39,13 @@ export function proseOf(text: string): string[] {
   return pieces;
 }
 
+/** Where the text's links lead, in their order. Code has none. */
+export function linksIn(text: string): string[] {
+  const urlsOf = (node: Syntax): string[] =>
+    typeof node === "string" ? [] : node.kind === "a" ? [node.url] : node.children.flatMap(urlsOf);
+  return parse(text).flatMap(urlsOf);
+}
+
 function weightOf(nodes: readonly (Syntax | string)[]): number {
   let weight = 0;
   for (const node of nodes) {

@@ -9,7 +9,10 @@ import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { readUint64, writeUint64 } from "../../../wire.ts";
 import { Account, Consistency } from "./types.ts";
 
-/** Sets or removes the caller's picture. The instance owner can also remove anyone's. */
+/**
+ * Sets or removes the caller's picture, or that of a bot which the caller manages. The instance
+ * owner can also remove anyone's.
+ */
 export interface SetAvatarRequest {
   /** A PNG, JPEG or WebP of at most 65,536 bytes and 512 pixels a side; empty = remove. */
   data: Uint8Array;

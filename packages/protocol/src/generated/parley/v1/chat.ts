@@ -49,8 +49,32 @@ import {
   TransferOwnershipRequest,
   TransferOwnershipResponse,
 } from "./administration.ts";
+import {
+  ClickRequest,
+  ClickResponse,
+  ListCommandsRequest,
+  ListCommandsResponse,
+  RunCommandRequest,
+  RunCommandResponse,
+} from "./apps.ts";
 import { GetAvatarRequest, GetAvatarResponse, SetAvatarRequest, SetAvatarResponse } from "./avatars.ts";
 import { BlockRequest, BlockResponse, ListBlockedRequest, ListBlockedResponse } from "./blocks.ts";
+import {
+  CreateBotRequest,
+  CreateBotResponse,
+  CreateBotTokenRequest,
+  CreateBotTokenResponse,
+  CreateWebhookRequest,
+  CreateWebhookResponse,
+  DeleteBotRequest,
+  DeleteBotResponse,
+  ListBotsRequest,
+  ListBotsResponse,
+  RevokeBotTokenRequest,
+  RevokeBotTokenResponse,
+  UpdateBotRequest,
+  UpdateBotResponse,
+} from "./bots.ts";
 import { Event, SubscribeRequest } from "./chat_messages.ts";
 import { FindMessageAtRequest, FindMessageAtResponse } from "./dates.ts";
 import { OpenDirectRequest, OpenDirectResponse, OpenGroupRequest, OpenGroupResponse } from "./direct.ts";
@@ -84,6 +108,14 @@ import {
   SendScheduledRequest,
   SendScheduledResponse,
 } from "./later.ts";
+import {
+  GetLinkPreviewsRequest,
+  GetLinkPreviewsResponse,
+  RemoveLinkPreviewsRequest,
+  RemoveLinkPreviewsResponse,
+  SetLinkPreviewsRequest,
+  SetLinkPreviewsResponse,
+} from "./link_previews.ts";
 import {
   InviteMemberRequest,
   InviteMemberResponse,
@@ -141,6 +173,14 @@ import {
   SetPinningRequest,
   SetPinningResponse,
 } from "./pins.ts";
+import {
+  PostEphemeralRequest,
+  PostEphemeralResponse,
+  PostRequest,
+  PostResponse,
+  UpdatePostRequest,
+  UpdatePostResponse,
+} from "./posts.ts";
 import {
   SetReadReceiptsRequest,
   SetReadReceiptsResponse,
@@ -349,6 +389,34 @@ export const ChatService = {
       Buffer.from(TransferOwnershipResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): TransferOwnershipResponse => TransferOwnershipResponse.decode(value),
   },
+  listCommands: {
+    path: "/parley.v1.Chat/ListCommands" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListCommandsRequest): Buffer => Buffer.from(ListCommandsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListCommandsRequest => ListCommandsRequest.decode(value),
+    responseSerialize: (value: ListCommandsResponse): Buffer =>
+      Buffer.from(ListCommandsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListCommandsResponse => ListCommandsResponse.decode(value),
+  },
+  runCommand: {
+    path: "/parley.v1.Chat/RunCommand" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RunCommandRequest): Buffer => Buffer.from(RunCommandRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RunCommandRequest => RunCommandRequest.decode(value),
+    responseSerialize: (value: RunCommandResponse): Buffer => Buffer.from(RunCommandResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RunCommandResponse => RunCommandResponse.decode(value),
+  },
+  click: {
+    path: "/parley.v1.Chat/Click" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ClickRequest): Buffer => Buffer.from(ClickRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ClickRequest => ClickRequest.decode(value),
+    responseSerialize: (value: ClickResponse): Buffer => Buffer.from(ClickResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ClickResponse => ClickResponse.decode(value),
+  },
   setAvatar: {
     path: "/parley.v1.Chat/SetAvatar" as const,
     requestStream: false as const,
@@ -384,6 +452,74 @@ export const ChatService = {
     requestDeserialize: (value: Buffer): ListBlockedRequest => ListBlockedRequest.decode(value),
     responseSerialize: (value: ListBlockedResponse): Buffer => Buffer.from(ListBlockedResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListBlockedResponse => ListBlockedResponse.decode(value),
+  },
+  createBot: {
+    path: "/parley.v1.Chat/CreateBot" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CreateBotRequest): Buffer => Buffer.from(CreateBotRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CreateBotRequest => CreateBotRequest.decode(value),
+    responseSerialize: (value: CreateBotResponse): Buffer => Buffer.from(CreateBotResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CreateBotResponse => CreateBotResponse.decode(value),
+  },
+  createWebhook: {
+    path: "/parley.v1.Chat/CreateWebhook" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CreateWebhookRequest): Buffer => Buffer.from(CreateWebhookRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CreateWebhookRequest => CreateWebhookRequest.decode(value),
+    responseSerialize: (value: CreateWebhookResponse): Buffer =>
+      Buffer.from(CreateWebhookResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CreateWebhookResponse => CreateWebhookResponse.decode(value),
+  },
+  createBotToken: {
+    path: "/parley.v1.Chat/CreateBotToken" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CreateBotTokenRequest): Buffer =>
+      Buffer.from(CreateBotTokenRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CreateBotTokenRequest => CreateBotTokenRequest.decode(value),
+    responseSerialize: (value: CreateBotTokenResponse): Buffer =>
+      Buffer.from(CreateBotTokenResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CreateBotTokenResponse => CreateBotTokenResponse.decode(value),
+  },
+  revokeBotToken: {
+    path: "/parley.v1.Chat/RevokeBotToken" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RevokeBotTokenRequest): Buffer =>
+      Buffer.from(RevokeBotTokenRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RevokeBotTokenRequest => RevokeBotTokenRequest.decode(value),
+    responseSerialize: (value: RevokeBotTokenResponse): Buffer =>
+      Buffer.from(RevokeBotTokenResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RevokeBotTokenResponse => RevokeBotTokenResponse.decode(value),
+  },
+  updateBot: {
+    path: "/parley.v1.Chat/UpdateBot" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: UpdateBotRequest): Buffer => Buffer.from(UpdateBotRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): UpdateBotRequest => UpdateBotRequest.decode(value),
+    responseSerialize: (value: UpdateBotResponse): Buffer => Buffer.from(UpdateBotResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): UpdateBotResponse => UpdateBotResponse.decode(value),
+  },
+  deleteBot: {
+    path: "/parley.v1.Chat/DeleteBot" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: DeleteBotRequest): Buffer => Buffer.from(DeleteBotRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): DeleteBotRequest => DeleteBotRequest.decode(value),
+    responseSerialize: (value: DeleteBotResponse): Buffer => Buffer.from(DeleteBotResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): DeleteBotResponse => DeleteBotResponse.decode(value),
+  },
+  listBots: {
+    path: "/parley.v1.Chat/ListBots" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListBotsRequest): Buffer => Buffer.from(ListBotsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListBotsRequest => ListBotsRequest.decode(value),
+    responseSerialize: (value: ListBotsResponse): Buffer => Buffer.from(ListBotsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListBotsResponse => ListBotsResponse.decode(value),
   },
   findMessageAt: {
     path: "/parley.v1.Chat/FindMessageAt" as const,
@@ -528,6 +664,39 @@ export const ChatService = {
     requestDeserialize: (value: Buffer): ListLaterRequest => ListLaterRequest.decode(value),
     responseSerialize: (value: ListLaterResponse): Buffer => Buffer.from(ListLaterResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListLaterResponse => ListLaterResponse.decode(value),
+  },
+  setLinkPreviews: {
+    path: "/parley.v1.Chat/SetLinkPreviews" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetLinkPreviewsRequest): Buffer =>
+      Buffer.from(SetLinkPreviewsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetLinkPreviewsRequest => SetLinkPreviewsRequest.decode(value),
+    responseSerialize: (value: SetLinkPreviewsResponse): Buffer =>
+      Buffer.from(SetLinkPreviewsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetLinkPreviewsResponse => SetLinkPreviewsResponse.decode(value),
+  },
+  getLinkPreviews: {
+    path: "/parley.v1.Chat/GetLinkPreviews" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: GetLinkPreviewsRequest): Buffer =>
+      Buffer.from(GetLinkPreviewsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetLinkPreviewsRequest => GetLinkPreviewsRequest.decode(value),
+    responseSerialize: (value: GetLinkPreviewsResponse): Buffer =>
+      Buffer.from(GetLinkPreviewsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): GetLinkPreviewsResponse => GetLinkPreviewsResponse.decode(value),
+  },
+  removeLinkPreviews: {
+    path: "/parley.v1.Chat/RemoveLinkPreviews" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RemoveLinkPreviewsRequest): Buffer =>
+      Buffer.from(RemoveLinkPreviewsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RemoveLinkPreviewsRequest => RemoveLinkPreviewsRequest.decode(value),
+    responseSerialize: (value: RemoveLinkPreviewsResponse): Buffer =>
+      Buffer.from(RemoveLinkPreviewsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RemoveLinkPreviewsResponse => RemoveLinkPreviewsResponse.decode(value),
   },
   joinRoom: {
     path: "/parley.v1.Chat/JoinRoom" as const,
@@ -752,6 +921,34 @@ export const ChatService = {
     requestDeserialize: (value: Buffer): ListPinsRequest => ListPinsRequest.decode(value),
     responseSerialize: (value: ListPinsResponse): Buffer => Buffer.from(ListPinsResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListPinsResponse => ListPinsResponse.decode(value),
+  },
+  post: {
+    path: "/parley.v1.Chat/Post" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: PostRequest): Buffer => Buffer.from(PostRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): PostRequest => PostRequest.decode(value),
+    responseSerialize: (value: PostResponse): Buffer => Buffer.from(PostResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): PostResponse => PostResponse.decode(value),
+  },
+  updatePost: {
+    path: "/parley.v1.Chat/UpdatePost" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: UpdatePostRequest): Buffer => Buffer.from(UpdatePostRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): UpdatePostRequest => UpdatePostRequest.decode(value),
+    responseSerialize: (value: UpdatePostResponse): Buffer => Buffer.from(UpdatePostResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): UpdatePostResponse => UpdatePostResponse.decode(value),
+  },
+  postEphemeral: {
+    path: "/parley.v1.Chat/PostEphemeral" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: PostEphemeralRequest): Buffer => Buffer.from(PostEphemeralRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): PostEphemeralRequest => PostEphemeralRequest.decode(value),
+    responseSerialize: (value: PostEphemeralResponse): Buffer =>
+      Buffer.from(PostEphemeralResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): PostEphemeralResponse => PostEphemeralResponse.decode(value),
   },
   setRoomPreference: {
     path: "/parley.v1.Chat/SetRoomPreference" as const,
@@ -1081,10 +1278,20 @@ export interface ChatServer extends UntypedServiceImplementation {
   createAccount: handleUnaryCall<CreateAccountRequest, CreateAccountResponse>;
   setAccountActive: handleUnaryCall<SetAccountActiveRequest, SetAccountActiveResponse>;
   transferOwnership: handleUnaryCall<TransferOwnershipRequest, TransferOwnershipResponse>;
+  listCommands: handleUnaryCall<ListCommandsRequest, ListCommandsResponse>;
+  runCommand: handleUnaryCall<RunCommandRequest, RunCommandResponse>;
+  click: handleUnaryCall<ClickRequest, ClickResponse>;
   setAvatar: handleUnaryCall<SetAvatarRequest, SetAvatarResponse>;
   getAvatar: handleUnaryCall<GetAvatarRequest, GetAvatarResponse>;
   block: handleUnaryCall<BlockRequest, BlockResponse>;
   listBlocked: handleUnaryCall<ListBlockedRequest, ListBlockedResponse>;
+  createBot: handleUnaryCall<CreateBotRequest, CreateBotResponse>;
+  createWebhook: handleUnaryCall<CreateWebhookRequest, CreateWebhookResponse>;
+  createBotToken: handleUnaryCall<CreateBotTokenRequest, CreateBotTokenResponse>;
+  revokeBotToken: handleUnaryCall<RevokeBotTokenRequest, RevokeBotTokenResponse>;
+  updateBot: handleUnaryCall<UpdateBotRequest, UpdateBotResponse>;
+  deleteBot: handleUnaryCall<DeleteBotRequest, DeleteBotResponse>;
+  listBots: handleUnaryCall<ListBotsRequest, ListBotsResponse>;
   findMessageAt: handleUnaryCall<FindMessageAtRequest, FindMessageAtResponse>;
   openDirect: handleUnaryCall<OpenDirectRequest, OpenDirectResponse>;
   openGroup: handleUnaryCall<OpenGroupRequest, OpenGroupResponse>;
@@ -1100,6 +1307,9 @@ export interface ChatServer extends UntypedServiceImplementation {
   sendScheduled: handleUnaryCall<SendScheduledRequest, SendScheduledResponse>;
   removeLater: handleUnaryCall<RemoveLaterRequest, RemoveLaterResponse>;
   listLater: handleUnaryCall<ListLaterRequest, ListLaterResponse>;
+  setLinkPreviews: handleUnaryCall<SetLinkPreviewsRequest, SetLinkPreviewsResponse>;
+  getLinkPreviews: handleUnaryCall<GetLinkPreviewsRequest, GetLinkPreviewsResponse>;
+  removeLinkPreviews: handleUnaryCall<RemoveLinkPreviewsRequest, RemoveLinkPreviewsResponse>;
   joinRoom: handleUnaryCall<JoinRoomRequest, JoinRoomResponse>;
   leaveRoom: handleUnaryCall<LeaveRoomRequest, LeaveRoomResponse>;
   inviteMember: handleUnaryCall<InviteMemberRequest, InviteMemberResponse>;
@@ -1123,6 +1333,9 @@ export interface ChatServer extends UntypedServiceImplementation {
   pin: handleUnaryCall<PinRequest, PinResponse>;
   setPinning: handleUnaryCall<SetPinningRequest, SetPinningResponse>;
   listPins: handleUnaryCall<ListPinsRequest, ListPinsResponse>;
+  post: handleUnaryCall<PostRequest, PostResponse>;
+  updatePost: handleUnaryCall<UpdatePostRequest, UpdatePostResponse>;
+  postEphemeral: handleUnaryCall<PostEphemeralRequest, PostEphemeralResponse>;
   setRoomPreference: handleUnaryCall<SetRoomPreferenceRequest, SetRoomPreferenceResponse>;
   setReadReceipts: handleUnaryCall<SetReadReceiptsRequest, SetReadReceiptsResponse>;
   setProfileDetails: handleUnaryCall<SetProfileDetailsRequest, SetProfileDetailsResponse>;
@@ -1333,6 +1546,51 @@ export interface ChatClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: TransferOwnershipResponse) => void,
   ): ClientUnaryCall;
+  listCommands(
+    request: ListCommandsRequest,
+    callback: (error: ServiceError | null, response: ListCommandsResponse) => void,
+  ): ClientUnaryCall;
+  listCommands(
+    request: ListCommandsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListCommandsResponse) => void,
+  ): ClientUnaryCall;
+  listCommands(
+    request: ListCommandsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListCommandsResponse) => void,
+  ): ClientUnaryCall;
+  runCommand(
+    request: RunCommandRequest,
+    callback: (error: ServiceError | null, response: RunCommandResponse) => void,
+  ): ClientUnaryCall;
+  runCommand(
+    request: RunCommandRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RunCommandResponse) => void,
+  ): ClientUnaryCall;
+  runCommand(
+    request: RunCommandRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RunCommandResponse) => void,
+  ): ClientUnaryCall;
+  click(
+    request: ClickRequest,
+    callback: (error: ServiceError | null, response: ClickResponse) => void,
+  ): ClientUnaryCall;
+  click(
+    request: ClickRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ClickResponse) => void,
+  ): ClientUnaryCall;
+  click(
+    request: ClickRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ClickResponse) => void,
+  ): ClientUnaryCall;
   setAvatar(
     request: SetAvatarRequest,
     callback: (error: ServiceError | null, response: SetAvatarResponse) => void,
@@ -1392,6 +1650,111 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ListBlockedResponse) => void,
+  ): ClientUnaryCall;
+  createBot(
+    request: CreateBotRequest,
+    callback: (error: ServiceError | null, response: CreateBotResponse) => void,
+  ): ClientUnaryCall;
+  createBot(
+    request: CreateBotRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CreateBotResponse) => void,
+  ): ClientUnaryCall;
+  createBot(
+    request: CreateBotRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CreateBotResponse) => void,
+  ): ClientUnaryCall;
+  createWebhook(
+    request: CreateWebhookRequest,
+    callback: (error: ServiceError | null, response: CreateWebhookResponse) => void,
+  ): ClientUnaryCall;
+  createWebhook(
+    request: CreateWebhookRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CreateWebhookResponse) => void,
+  ): ClientUnaryCall;
+  createWebhook(
+    request: CreateWebhookRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CreateWebhookResponse) => void,
+  ): ClientUnaryCall;
+  createBotToken(
+    request: CreateBotTokenRequest,
+    callback: (error: ServiceError | null, response: CreateBotTokenResponse) => void,
+  ): ClientUnaryCall;
+  createBotToken(
+    request: CreateBotTokenRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CreateBotTokenResponse) => void,
+  ): ClientUnaryCall;
+  createBotToken(
+    request: CreateBotTokenRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CreateBotTokenResponse) => void,
+  ): ClientUnaryCall;
+  revokeBotToken(
+    request: RevokeBotTokenRequest,
+    callback: (error: ServiceError | null, response: RevokeBotTokenResponse) => void,
+  ): ClientUnaryCall;
+  revokeBotToken(
+    request: RevokeBotTokenRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RevokeBotTokenResponse) => void,
+  ): ClientUnaryCall;
+  revokeBotToken(
+    request: RevokeBotTokenRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RevokeBotTokenResponse) => void,
+  ): ClientUnaryCall;
+  updateBot(
+    request: UpdateBotRequest,
+    callback: (error: ServiceError | null, response: UpdateBotResponse) => void,
+  ): ClientUnaryCall;
+  updateBot(
+    request: UpdateBotRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: UpdateBotResponse) => void,
+  ): ClientUnaryCall;
+  updateBot(
+    request: UpdateBotRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: UpdateBotResponse) => void,
+  ): ClientUnaryCall;
+  deleteBot(
+    request: DeleteBotRequest,
+    callback: (error: ServiceError | null, response: DeleteBotResponse) => void,
+  ): ClientUnaryCall;
+  deleteBot(
+    request: DeleteBotRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: DeleteBotResponse) => void,
+  ): ClientUnaryCall;
+  deleteBot(
+    request: DeleteBotRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: DeleteBotResponse) => void,
+  ): ClientUnaryCall;
+  listBots(
+    request: ListBotsRequest,
+    callback: (error: ServiceError | null, response: ListBotsResponse) => void,
+  ): ClientUnaryCall;
+  listBots(
+    request: ListBotsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListBotsResponse) => void,
+  ): ClientUnaryCall;
+  listBots(
+    request: ListBotsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListBotsResponse) => void,
   ): ClientUnaryCall;
   findMessageAt(
     request: FindMessageAtRequest,
@@ -1617,6 +1980,51 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ListLaterResponse) => void,
+  ): ClientUnaryCall;
+  setLinkPreviews(
+    request: SetLinkPreviewsRequest,
+    callback: (error: ServiceError | null, response: SetLinkPreviewsResponse) => void,
+  ): ClientUnaryCall;
+  setLinkPreviews(
+    request: SetLinkPreviewsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetLinkPreviewsResponse) => void,
+  ): ClientUnaryCall;
+  setLinkPreviews(
+    request: SetLinkPreviewsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetLinkPreviewsResponse) => void,
+  ): ClientUnaryCall;
+  getLinkPreviews(
+    request: GetLinkPreviewsRequest,
+    callback: (error: ServiceError | null, response: GetLinkPreviewsResponse) => void,
+  ): ClientUnaryCall;
+  getLinkPreviews(
+    request: GetLinkPreviewsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: GetLinkPreviewsResponse) => void,
+  ): ClientUnaryCall;
+  getLinkPreviews(
+    request: GetLinkPreviewsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: GetLinkPreviewsResponse) => void,
+  ): ClientUnaryCall;
+  removeLinkPreviews(
+    request: RemoveLinkPreviewsRequest,
+    callback: (error: ServiceError | null, response: RemoveLinkPreviewsResponse) => void,
+  ): ClientUnaryCall;
+  removeLinkPreviews(
+    request: RemoveLinkPreviewsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RemoveLinkPreviewsResponse) => void,
+  ): ClientUnaryCall;
+  removeLinkPreviews(
+    request: RemoveLinkPreviewsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RemoveLinkPreviewsResponse) => void,
   ): ClientUnaryCall;
   joinRoom(
     request: JoinRoomRequest,
@@ -1953,6 +2361,48 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ListPinsResponse) => void,
+  ): ClientUnaryCall;
+  post(request: PostRequest, callback: (error: ServiceError | null, response: PostResponse) => void): ClientUnaryCall;
+  post(
+    request: PostRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: PostResponse) => void,
+  ): ClientUnaryCall;
+  post(
+    request: PostRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: PostResponse) => void,
+  ): ClientUnaryCall;
+  updatePost(
+    request: UpdatePostRequest,
+    callback: (error: ServiceError | null, response: UpdatePostResponse) => void,
+  ): ClientUnaryCall;
+  updatePost(
+    request: UpdatePostRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: UpdatePostResponse) => void,
+  ): ClientUnaryCall;
+  updatePost(
+    request: UpdatePostRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: UpdatePostResponse) => void,
+  ): ClientUnaryCall;
+  postEphemeral(
+    request: PostEphemeralRequest,
+    callback: (error: ServiceError | null, response: PostEphemeralResponse) => void,
+  ): ClientUnaryCall;
+  postEphemeral(
+    request: PostEphemeralRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: PostEphemeralResponse) => void,
+  ): ClientUnaryCall;
+  postEphemeral(
+    request: PostEphemeralRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: PostEphemeralResponse) => void,
   ): ClientUnaryCall;
   setRoomPreference(
     request: SetRoomPreferenceRequest,

@@ -10,8 +10,18 @@ import { readUint64, writeUint64 } from "../../../wire.ts";
 import { DeleteAccountCommand, UpdateProfileCommand } from "./accounts.ts";
 import { MarkActivityReadCommand } from "./activity.ts";
 import { CreateAccountCommand, SetAccountActiveCommand, TransferOwnershipCommand } from "./administration.ts";
+import { AcknowledgeAppEventsCommand, ConnectAppCommand } from "./apps.ts";
 import { SetAvatarCommand } from "./avatars.ts";
 import { BlockCommand } from "./blocks.ts";
+import {
+  BotCommand,
+  CreateBotCommand,
+  CreateBotTokenCommand,
+  CreateWebhookCommand,
+  DeleteBotRequest,
+  RevokeBotTokenRequest,
+  UpdateBotCommand,
+} from "./bots.ts";
 import { OpenDirectCommand, OpenGroupCommand } from "./direct.ts";
 import { SetFileQuotaCommand, UploadCommand } from "./files.ts";
 import { CreateInviteCommand, RevokeInviteCommand } from "./invites.ts";
@@ -25,6 +35,12 @@ import {
   SendScheduledRequest,
 } from "./later.ts";
 import {
+  AddLinkPictureCommand,
+  AddLinkPreviewCommand,
+  RemoveLinkPreviewsRequest,
+  SetLinkPreviewsRequest,
+} from "./link_previews.ts";
+import {
   InviteMemberCommand,
   JoinRoomCommand,
   LeaveRoomCommand,
@@ -36,6 +52,7 @@ import { MuteMemberCommand } from "./muting.ts";
 import { SetNotificationsRequest, SetRoomNotificationsRequest } from "./notifications.ts";
 import { CreatePasswordLinkCommand, SetPasswordCommand, UsePasswordLinkCommand } from "./passwords.ts";
 import { PinCommand, SetPinningRequest } from "./pins.ts";
+import { PostCommand, UpdatePostCommand } from "./posts.ts";
 import { SetReadReceiptsCommand, SetRoomPreferenceCommand } from "./preferences.ts";
 import { SetProfileDetailsRequest } from "./profile.ts";
 import { CreatePushKeyCommand, RecordPushesCommand, SetPushCommand } from "./push.ts";
@@ -126,6 +143,21 @@ export interface Command {
     | { $case: "markThreadUnread"; value: MarkThreadUnreadCommand }
     | { $case: "setProfileDetails"; value: SetProfileDetailsRequest }
     | { $case: "markActivityRead"; value: MarkActivityReadCommand }
+    | { $case: "createBot"; value: CreateBotCommand }
+    | { $case: "createWebhook"; value: CreateWebhookCommand }
+    | { $case: "createBotToken"; value: CreateBotTokenCommand }
+    | { $case: "revokeBotToken"; value: RevokeBotTokenRequest }
+    | { $case: "updateBot"; value: UpdateBotCommand }
+    | { $case: "deleteBot"; value: DeleteBotRequest }
+    | { $case: "setLinkPreviews"; value: SetLinkPreviewsRequest }
+    | { $case: "removeLinkPreviews"; value: RemoveLinkPreviewsRequest }
+    | { $case: "post"; value: PostCommand }
+    | { $case: "updatePost"; value: UpdatePostCommand }
+    | { $case: "connectApp"; value: ConnectAppCommand }
+    | { $case: "acknowledgeAppEvents"; value: AcknowledgeAppEventsCommand }
+    | { $case: "bot"; value: BotCommand }
+    | { $case: "addLinkPicture"; value: AddLinkPictureCommand }
+    | { $case: "addLinkPreview"; value: AddLinkPreviewCommand }
     | undefined;
 }
 
@@ -330,6 +362,51 @@ export const Command: MessageFns<Command> = {
         break;
       case "markActivityRead":
         MarkActivityReadCommand.encode(message.op.value, writer.uint32(794).fork()).join();
+        break;
+      case "createBot":
+        CreateBotCommand.encode(message.op.value, writer.uint32(834).fork()).join();
+        break;
+      case "createWebhook":
+        CreateWebhookCommand.encode(message.op.value, writer.uint32(842).fork()).join();
+        break;
+      case "createBotToken":
+        CreateBotTokenCommand.encode(message.op.value, writer.uint32(850).fork()).join();
+        break;
+      case "revokeBotToken":
+        RevokeBotTokenRequest.encode(message.op.value, writer.uint32(858).fork()).join();
+        break;
+      case "updateBot":
+        UpdateBotCommand.encode(message.op.value, writer.uint32(866).fork()).join();
+        break;
+      case "deleteBot":
+        DeleteBotRequest.encode(message.op.value, writer.uint32(874).fork()).join();
+        break;
+      case "setLinkPreviews":
+        SetLinkPreviewsRequest.encode(message.op.value, writer.uint32(890).fork()).join();
+        break;
+      case "removeLinkPreviews":
+        RemoveLinkPreviewsRequest.encode(message.op.value, writer.uint32(906).fork()).join();
+        break;
+      case "post":
+        PostCommand.encode(message.op.value, writer.uint32(914).fork()).join();
+        break;
+      case "updatePost":
+        UpdatePostCommand.encode(message.op.value, writer.uint32(922).fork()).join();
+        break;
+      case "connectApp":
+        ConnectAppCommand.encode(message.op.value, writer.uint32(938).fork()).join();
+        break;
+      case "acknowledgeAppEvents":
+        AcknowledgeAppEventsCommand.encode(message.op.value, writer.uint32(946).fork()).join();
+        break;
+      case "bot":
+        BotCommand.encode(message.op.value, writer.uint32(954).fork()).join();
+        break;
+      case "addLinkPicture":
+        AddLinkPictureCommand.encode(message.op.value, writer.uint32(962).fork()).join();
+        break;
+      case "addLinkPreview":
+        AddLinkPreviewCommand.encode(message.op.value, writer.uint32(970).fork()).join();
         break;
     }
     return writer;
@@ -887,6 +964,132 @@ export const Command: MessageFns<Command> = {
             }
 
             message.op = { $case: "markActivityRead", value: MarkActivityReadCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 104: {
+            if (tag !== 834) {
+              break;
+            }
+
+            message.op = { $case: "createBot", value: CreateBotCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 105: {
+            if (tag !== 842) {
+              break;
+            }
+
+            message.op = { $case: "createWebhook", value: CreateWebhookCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 106: {
+            if (tag !== 850) {
+              break;
+            }
+
+            message.op = { $case: "createBotToken", value: CreateBotTokenCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 107: {
+            if (tag !== 858) {
+              break;
+            }
+
+            message.op = { $case: "revokeBotToken", value: RevokeBotTokenRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 108: {
+            if (tag !== 866) {
+              break;
+            }
+
+            message.op = { $case: "updateBot", value: UpdateBotCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 109: {
+            if (tag !== 874) {
+              break;
+            }
+
+            message.op = { $case: "deleteBot", value: DeleteBotRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 111: {
+            if (tag !== 890) {
+              break;
+            }
+
+            message.op = { $case: "setLinkPreviews", value: SetLinkPreviewsRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 113: {
+            if (tag !== 906) {
+              break;
+            }
+
+            message.op = {
+              $case: "removeLinkPreviews",
+              value: RemoveLinkPreviewsRequest.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 114: {
+            if (tag !== 914) {
+              break;
+            }
+
+            message.op = { $case: "post", value: PostCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 115: {
+            if (tag !== 922) {
+              break;
+            }
+
+            message.op = { $case: "updatePost", value: UpdatePostCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 117: {
+            if (tag !== 938) {
+              break;
+            }
+
+            message.op = { $case: "connectApp", value: ConnectAppCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 118: {
+            if (tag !== 946) {
+              break;
+            }
+
+            message.op = {
+              $case: "acknowledgeAppEvents",
+              value: AcknowledgeAppEventsCommand.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 119: {
+            if (tag !== 954) {
+              break;
+            }
+
+            message.op = { $case: "bot", value: BotCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 120: {
+            if (tag !== 962) {
+              break;
+            }
+
+            message.op = { $case: "addLinkPicture", value: AddLinkPictureCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 121: {
+            if (tag !== 970) {
+              break;
+            }
+
+            message.op = { $case: "addLinkPreview", value: AddLinkPreviewCommand.decode(reader, reader.uint32()) };
             continue;
           }
         }

@@ -7,6 +7,7 @@
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { readUint64, writeUint64 } from "../../../wire.ts";
+import { AppSignal } from "./apps.ts";
 import {
   AddServerRequest,
   DemoteServerRequest,
@@ -438,6 +439,7 @@ export interface PeerFrame {
     | undefined;
   /** The sender's state hash at its newest index, and at the newest that others keep it for. */
   samples: StateSample[];
+  appSignals: AppSignal[];
 }
 
 /** Requests a snapshot, for a node whose chat file is lost and can't be rebuilt from its log. */
@@ -3336,6 +3338,7 @@ function createBasePeerFrame(): PeerFrame {
     gap: undefined,
     history: undefined,
     samples: [],
+    appSignals: [],
   };
 }
 
@@ -3391,6 +3394,9 @@ export const PeerFrame: MessageFns<PeerFrame> = {
     }
     for (const v of message.samples) {
       StateSample.encode(v!, writer.uint32(146).fork()).join();
+    }
+    for (const v of message.appSignals) {
+      AppSignal.encode(v!, writer.uint32(154).fork()).join();
     }
     return writer;
   },
@@ -3542,6 +3548,14 @@ export const PeerFrame: MessageFns<PeerFrame> = {
             }
 
             message.samples.push(StateSample.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 19: {
+            if (tag !== 154) {
+              break;
+            }
+
+            message.appSignals.push(AppSignal.decode(reader, reader.uint32()));
             continue;
           }
         }

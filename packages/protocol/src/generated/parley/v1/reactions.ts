@@ -27,6 +27,8 @@ export interface ReactResponse {
   /** All of the message's current reactions. */
   reactions: Reaction[];
   revision: number;
+  /** The caller's reaction was there already, or was not there to remove. Absent otherwise. */
+  unchanged?: boolean | undefined;
 }
 
 export interface ReactCommand {
@@ -132,7 +134,7 @@ export const ReactRequest: MessageFns<ReactRequest> = {
 };
 
 function createBaseReactResponse(): ReactResponse {
-  return { reactions: [], revision: 0 };
+  return { reactions: [], revision: 0, unchanged: undefined };
 }
 
 export const ReactResponse: MessageFns<ReactResponse> = {
@@ -142,6 +144,9 @@ export const ReactResponse: MessageFns<ReactResponse> = {
     }
     if (message.revision !== 0) {
       writeUint64(writer.uint32(16), message.revision);
+    }
+    if (message.unchanged !== undefined) {
+      writer.uint32(24).bool(message.unchanged);
     }
     return writer;
   },
@@ -173,6 +178,14 @@ export const ReactResponse: MessageFns<ReactResponse> = {
             }
 
             message.revision = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.unchanged = reader.bool();
             continue;
           }
         }

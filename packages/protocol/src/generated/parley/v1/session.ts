@@ -35,8 +35,32 @@ import {
   TransferOwnershipRequest,
   TransferOwnershipResponse,
 } from "./administration.ts";
+import {
+  ClickRequest,
+  ClickResponse,
+  ListCommandsRequest,
+  ListCommandsResponse,
+  RunCommandRequest,
+  RunCommandResponse,
+} from "./apps.ts";
 import { GetAvatarRequest, GetAvatarResponse, SetAvatarRequest, SetAvatarResponse } from "./avatars.ts";
 import { BlockRequest, BlockResponse, ListBlockedRequest, ListBlockedResponse } from "./blocks.ts";
+import {
+  CreateBotRequest,
+  CreateBotResponse,
+  CreateBotTokenRequest,
+  CreateBotTokenResponse,
+  CreateWebhookRequest,
+  CreateWebhookResponse,
+  DeleteBotRequest,
+  DeleteBotResponse,
+  ListBotsRequest,
+  ListBotsResponse,
+  RevokeBotTokenRequest,
+  RevokeBotTokenResponse,
+  UpdateBotRequest,
+  UpdateBotResponse,
+} from "./bots.ts";
 import { Event } from "./chat_messages.ts";
 import { MemberRole } from "./cluster_messages.ts";
 import { FindMessageAtRequest, FindMessageAtResponse } from "./dates.ts";
@@ -72,6 +96,14 @@ import {
   SendScheduledRequest,
   SendScheduledResponse,
 } from "./later.ts";
+import {
+  GetLinkPreviewsRequest,
+  GetLinkPreviewsResponse,
+  RemoveLinkPreviewsRequest,
+  RemoveLinkPreviewsResponse,
+  SetLinkPreviewsRequest,
+  SetLinkPreviewsResponse,
+} from "./link_previews.ts";
 import {
   InviteMemberRequest,
   InviteMemberResponse,
@@ -129,6 +161,15 @@ import {
   SetPinningRequest,
   SetPinningResponse,
 } from "./pins.ts";
+import {
+  Ephemeral,
+  PostEphemeralRequest,
+  PostEphemeralResponse,
+  PostRequest,
+  PostResponse,
+  UpdatePostRequest,
+  UpdatePostResponse,
+} from "./posts.ts";
 import {
   SetReadReceiptsRequest,
   SetReadReceiptsResponse,
@@ -374,6 +415,22 @@ export interface Request {
     | { $case: "listThreads"; value: ListThreadsRequest }
     | { $case: "markActivityRead"; value: MarkActivityReadRequest }
     | { $case: "getPeople"; value: GetPeopleRequest }
+    | { $case: "listCommands"; value: ListCommandsRequest }
+    | { $case: "runCommand"; value: RunCommandRequest }
+    | { $case: "click"; value: ClickRequest }
+    | { $case: "createBot"; value: CreateBotRequest }
+    | { $case: "createWebhook"; value: CreateWebhookRequest }
+    | { $case: "createBotToken"; value: CreateBotTokenRequest }
+    | { $case: "revokeBotToken"; value: RevokeBotTokenRequest }
+    | { $case: "updateBot"; value: UpdateBotRequest }
+    | { $case: "deleteBot"; value: DeleteBotRequest }
+    | { $case: "listBots"; value: ListBotsRequest }
+    | { $case: "setLinkPreviews"; value: SetLinkPreviewsRequest }
+    | { $case: "getLinkPreviews"; value: GetLinkPreviewsRequest }
+    | { $case: "removeLinkPreviews"; value: RemoveLinkPreviewsRequest }
+    | { $case: "post"; value: PostRequest }
+    | { $case: "updatePost"; value: UpdatePostRequest }
+    | { $case: "postEphemeral"; value: PostEphemeralRequest }
     | undefined;
 }
 
@@ -468,6 +525,22 @@ export interface Reply {
     | { $case: "listThreads"; value: ListThreadsResponse }
     | { $case: "markActivityRead"; value: MarkActivityReadResponse }
     | { $case: "getPeople"; value: GetPeopleResponse }
+    | { $case: "listCommands"; value: ListCommandsResponse }
+    | { $case: "runCommand"; value: RunCommandResponse }
+    | { $case: "click"; value: ClickResponse }
+    | { $case: "createBot"; value: CreateBotResponse }
+    | { $case: "createWebhook"; value: CreateWebhookResponse }
+    | { $case: "createBotToken"; value: CreateBotTokenResponse }
+    | { $case: "revokeBotToken"; value: RevokeBotTokenResponse }
+    | { $case: "updateBot"; value: UpdateBotResponse }
+    | { $case: "deleteBot"; value: DeleteBotResponse }
+    | { $case: "listBots"; value: ListBotsResponse }
+    | { $case: "setLinkPreviews"; value: SetLinkPreviewsResponse }
+    | { $case: "getLinkPreviews"; value: GetLinkPreviewsResponse }
+    | { $case: "removeLinkPreviews"; value: RemoveLinkPreviewsResponse }
+    | { $case: "post"; value: PostResponse }
+    | { $case: "updatePost"; value: UpdatePostResponse }
+    | { $case: "postEphemeral"; value: PostEphemeralResponse }
     | undefined;
 }
 
@@ -628,6 +701,7 @@ export interface ServerFrame {
   typists: Typist[];
   readReceipts: ReadReceipts[];
   presence: PresenceNews | undefined;
+  ephemerals: Ephemeral[];
 }
 
 function createBaseNodeAddress(): NodeAddress {
@@ -1429,6 +1503,54 @@ export const Request: MessageFns<Request> = {
       case "getPeople":
         GetPeopleRequest.encode(message.op.value, writer.uint32(802).fork()).join();
         break;
+      case "listCommands":
+        ListCommandsRequest.encode(message.op.value, writer.uint32(810).fork()).join();
+        break;
+      case "runCommand":
+        RunCommandRequest.encode(message.op.value, writer.uint32(818).fork()).join();
+        break;
+      case "click":
+        ClickRequest.encode(message.op.value, writer.uint32(826).fork()).join();
+        break;
+      case "createBot":
+        CreateBotRequest.encode(message.op.value, writer.uint32(834).fork()).join();
+        break;
+      case "createWebhook":
+        CreateWebhookRequest.encode(message.op.value, writer.uint32(842).fork()).join();
+        break;
+      case "createBotToken":
+        CreateBotTokenRequest.encode(message.op.value, writer.uint32(850).fork()).join();
+        break;
+      case "revokeBotToken":
+        RevokeBotTokenRequest.encode(message.op.value, writer.uint32(858).fork()).join();
+        break;
+      case "updateBot":
+        UpdateBotRequest.encode(message.op.value, writer.uint32(866).fork()).join();
+        break;
+      case "deleteBot":
+        DeleteBotRequest.encode(message.op.value, writer.uint32(874).fork()).join();
+        break;
+      case "listBots":
+        ListBotsRequest.encode(message.op.value, writer.uint32(882).fork()).join();
+        break;
+      case "setLinkPreviews":
+        SetLinkPreviewsRequest.encode(message.op.value, writer.uint32(890).fork()).join();
+        break;
+      case "getLinkPreviews":
+        GetLinkPreviewsRequest.encode(message.op.value, writer.uint32(898).fork()).join();
+        break;
+      case "removeLinkPreviews":
+        RemoveLinkPreviewsRequest.encode(message.op.value, writer.uint32(906).fork()).join();
+        break;
+      case "post":
+        PostRequest.encode(message.op.value, writer.uint32(914).fork()).join();
+        break;
+      case "updatePost":
+        UpdatePostRequest.encode(message.op.value, writer.uint32(922).fork()).join();
+        break;
+      case "postEphemeral":
+        PostEphemeralRequest.encode(message.op.value, writer.uint32(930).fork()).join();
+        break;
     }
     return writer;
   },
@@ -2163,6 +2285,137 @@ export const Request: MessageFns<Request> = {
             message.op = { $case: "getPeople", value: GetPeopleRequest.decode(reader, reader.uint32()) };
             continue;
           }
+          case 101: {
+            if (tag !== 810) {
+              break;
+            }
+
+            message.op = { $case: "listCommands", value: ListCommandsRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 102: {
+            if (tag !== 818) {
+              break;
+            }
+
+            message.op = { $case: "runCommand", value: RunCommandRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 103: {
+            if (tag !== 826) {
+              break;
+            }
+
+            message.op = { $case: "click", value: ClickRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 104: {
+            if (tag !== 834) {
+              break;
+            }
+
+            message.op = { $case: "createBot", value: CreateBotRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 105: {
+            if (tag !== 842) {
+              break;
+            }
+
+            message.op = { $case: "createWebhook", value: CreateWebhookRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 106: {
+            if (tag !== 850) {
+              break;
+            }
+
+            message.op = { $case: "createBotToken", value: CreateBotTokenRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 107: {
+            if (tag !== 858) {
+              break;
+            }
+
+            message.op = { $case: "revokeBotToken", value: RevokeBotTokenRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 108: {
+            if (tag !== 866) {
+              break;
+            }
+
+            message.op = { $case: "updateBot", value: UpdateBotRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 109: {
+            if (tag !== 874) {
+              break;
+            }
+
+            message.op = { $case: "deleteBot", value: DeleteBotRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 110: {
+            if (tag !== 882) {
+              break;
+            }
+
+            message.op = { $case: "listBots", value: ListBotsRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 111: {
+            if (tag !== 890) {
+              break;
+            }
+
+            message.op = { $case: "setLinkPreviews", value: SetLinkPreviewsRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 112: {
+            if (tag !== 898) {
+              break;
+            }
+
+            message.op = { $case: "getLinkPreviews", value: GetLinkPreviewsRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 113: {
+            if (tag !== 906) {
+              break;
+            }
+
+            message.op = {
+              $case: "removeLinkPreviews",
+              value: RemoveLinkPreviewsRequest.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 114: {
+            if (tag !== 914) {
+              break;
+            }
+
+            message.op = { $case: "post", value: PostRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 115: {
+            if (tag !== 922) {
+              break;
+            }
+
+            message.op = { $case: "updatePost", value: UpdatePostRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 116: {
+            if (tag !== 930) {
+              break;
+            }
+
+            message.op = { $case: "postEphemeral", value: PostEphemeralRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2443,6 +2696,54 @@ export const Reply: MessageFns<Reply> = {
         break;
       case "getPeople":
         GetPeopleResponse.encode(message.result.value, writer.uint32(802).fork()).join();
+        break;
+      case "listCommands":
+        ListCommandsResponse.encode(message.result.value, writer.uint32(810).fork()).join();
+        break;
+      case "runCommand":
+        RunCommandResponse.encode(message.result.value, writer.uint32(818).fork()).join();
+        break;
+      case "click":
+        ClickResponse.encode(message.result.value, writer.uint32(826).fork()).join();
+        break;
+      case "createBot":
+        CreateBotResponse.encode(message.result.value, writer.uint32(834).fork()).join();
+        break;
+      case "createWebhook":
+        CreateWebhookResponse.encode(message.result.value, writer.uint32(842).fork()).join();
+        break;
+      case "createBotToken":
+        CreateBotTokenResponse.encode(message.result.value, writer.uint32(850).fork()).join();
+        break;
+      case "revokeBotToken":
+        RevokeBotTokenResponse.encode(message.result.value, writer.uint32(858).fork()).join();
+        break;
+      case "updateBot":
+        UpdateBotResponse.encode(message.result.value, writer.uint32(866).fork()).join();
+        break;
+      case "deleteBot":
+        DeleteBotResponse.encode(message.result.value, writer.uint32(874).fork()).join();
+        break;
+      case "listBots":
+        ListBotsResponse.encode(message.result.value, writer.uint32(882).fork()).join();
+        break;
+      case "setLinkPreviews":
+        SetLinkPreviewsResponse.encode(message.result.value, writer.uint32(890).fork()).join();
+        break;
+      case "getLinkPreviews":
+        GetLinkPreviewsResponse.encode(message.result.value, writer.uint32(898).fork()).join();
+        break;
+      case "removeLinkPreviews":
+        RemoveLinkPreviewsResponse.encode(message.result.value, writer.uint32(906).fork()).join();
+        break;
+      case "post":
+        PostResponse.encode(message.result.value, writer.uint32(914).fork()).join();
+        break;
+      case "updatePost":
+        UpdatePostResponse.encode(message.result.value, writer.uint32(922).fork()).join();
+        break;
+      case "postEphemeral":
+        PostEphemeralResponse.encode(message.result.value, writer.uint32(930).fork()).join();
         break;
     }
     return writer;
@@ -3209,6 +3510,143 @@ export const Reply: MessageFns<Reply> = {
             }
 
             message.result = { $case: "getPeople", value: GetPeopleResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 101: {
+            if (tag !== 810) {
+              break;
+            }
+
+            message.result = { $case: "listCommands", value: ListCommandsResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 102: {
+            if (tag !== 818) {
+              break;
+            }
+
+            message.result = { $case: "runCommand", value: RunCommandResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 103: {
+            if (tag !== 826) {
+              break;
+            }
+
+            message.result = { $case: "click", value: ClickResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 104: {
+            if (tag !== 834) {
+              break;
+            }
+
+            message.result = { $case: "createBot", value: CreateBotResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 105: {
+            if (tag !== 842) {
+              break;
+            }
+
+            message.result = { $case: "createWebhook", value: CreateWebhookResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 106: {
+            if (tag !== 850) {
+              break;
+            }
+
+            message.result = { $case: "createBotToken", value: CreateBotTokenResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 107: {
+            if (tag !== 858) {
+              break;
+            }
+
+            message.result = { $case: "revokeBotToken", value: RevokeBotTokenResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 108: {
+            if (tag !== 866) {
+              break;
+            }
+
+            message.result = { $case: "updateBot", value: UpdateBotResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 109: {
+            if (tag !== 874) {
+              break;
+            }
+
+            message.result = { $case: "deleteBot", value: DeleteBotResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 110: {
+            if (tag !== 882) {
+              break;
+            }
+
+            message.result = { $case: "listBots", value: ListBotsResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 111: {
+            if (tag !== 890) {
+              break;
+            }
+
+            message.result = {
+              $case: "setLinkPreviews",
+              value: SetLinkPreviewsResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 112: {
+            if (tag !== 898) {
+              break;
+            }
+
+            message.result = {
+              $case: "getLinkPreviews",
+              value: GetLinkPreviewsResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 113: {
+            if (tag !== 906) {
+              break;
+            }
+
+            message.result = {
+              $case: "removeLinkPreviews",
+              value: RemoveLinkPreviewsResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 114: {
+            if (tag !== 914) {
+              break;
+            }
+
+            message.result = { $case: "post", value: PostResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 115: {
+            if (tag !== 922) {
+              break;
+            }
+
+            message.result = { $case: "updatePost", value: UpdatePostResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 116: {
+            if (tag !== 930) {
+              break;
+            }
+
+            message.result = { $case: "postEphemeral", value: PostEphemeralResponse.decode(reader, reader.uint32()) };
             continue;
           }
         }
@@ -4158,6 +4596,7 @@ function createBaseServerFrame(): ServerFrame {
     typists: [],
     readReceipts: [],
     presence: undefined,
+    ephemerals: [],
   };
 }
 
@@ -4198,6 +4637,9 @@ export const ServerFrame: MessageFns<ServerFrame> = {
     }
     if (message.presence !== undefined) {
       PresenceNews.encode(message.presence, writer.uint32(98).fork()).join();
+    }
+    for (const v of message.ephemerals) {
+      Ephemeral.encode(v!, writer.uint32(106).fork()).join();
     }
     return writer;
   },
@@ -4309,6 +4751,14 @@ export const ServerFrame: MessageFns<ServerFrame> = {
             }
 
             message.presence = PresenceNews.decode(reader, reader.uint32());
+            continue;
+          }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            message.ephemerals.push(Ephemeral.decode(reader, reader.uint32()));
             continue;
           }
         }

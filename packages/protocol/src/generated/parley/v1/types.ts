@@ -69,7 +69,60 @@ export namespace RoomRole {
   export type UNRECOGNIZED = typeof RoomRole.UNRECOGNIZED;
 }
 
-/** A person, as others see them. */
+/** What a part of a card is, and which of its fields it uses. */
+export const CardPartKind = {
+  /** CARD_PART_KIND_UNSPECIFIED - Same as CARD_PART_KIND_TEXT. */
+  CARD_PART_KIND_UNSPECIFIED: 0,
+  /** CARD_PART_KIND_TEXT - This and the next four have spans. */
+  CARD_PART_KIND_TEXT: 1,
+  CARD_PART_KIND_HEADING: 2,
+  /** CARD_PART_KIND_NOTE - Small print. */
+  CARD_PART_KIND_NOTE: 3,
+  CARD_PART_KIND_QUOTE: 4,
+  CARD_PART_KIND_CODE: 5,
+  /** CARD_PART_KIND_FIELDS - Each row has two cells, a label and a value. Short ones may stand side by side. */
+  CARD_PART_KIND_FIELDS: 6,
+  /** CARD_PART_KIND_TABLE - The first row is its head. */
+  CARD_PART_KIND_TABLE: 7,
+  CARD_PART_KIND_BUTTONS: 8,
+  CARD_PART_KIND_DIVIDER: 9,
+  UNRECOGNIZED: -1,
+} as const;
+
+export type CardPartKind = typeof CardPartKind[keyof typeof CardPartKind];
+
+export namespace CardPartKind {
+  export type CARD_PART_KIND_UNSPECIFIED = typeof CardPartKind.CARD_PART_KIND_UNSPECIFIED;
+  export type CARD_PART_KIND_TEXT = typeof CardPartKind.CARD_PART_KIND_TEXT;
+  export type CARD_PART_KIND_HEADING = typeof CardPartKind.CARD_PART_KIND_HEADING;
+  export type CARD_PART_KIND_NOTE = typeof CardPartKind.CARD_PART_KIND_NOTE;
+  export type CARD_PART_KIND_QUOTE = typeof CardPartKind.CARD_PART_KIND_QUOTE;
+  export type CARD_PART_KIND_CODE = typeof CardPartKind.CARD_PART_KIND_CODE;
+  export type CARD_PART_KIND_FIELDS = typeof CardPartKind.CARD_PART_KIND_FIELDS;
+  export type CARD_PART_KIND_TABLE = typeof CardPartKind.CARD_PART_KIND_TABLE;
+  export type CARD_PART_KIND_BUTTONS = typeof CardPartKind.CARD_PART_KIND_BUTTONS;
+  export type CARD_PART_KIND_DIVIDER = typeof CardPartKind.CARD_PART_KIND_DIVIDER;
+  export type UNRECOGNIZED = typeof CardPartKind.UNRECOGNIZED;
+}
+
+/** How much a button stands out. */
+export const CardButtonStyle = {
+  CARD_BUTTON_STYLE_UNSPECIFIED: 0,
+  CARD_BUTTON_STYLE_PRIMARY: 1,
+  CARD_BUTTON_STYLE_DANGER: 2,
+  UNRECOGNIZED: -1,
+} as const;
+
+export type CardButtonStyle = typeof CardButtonStyle[keyof typeof CardButtonStyle];
+
+export namespace CardButtonStyle {
+  export type CARD_BUTTON_STYLE_UNSPECIFIED = typeof CardButtonStyle.CARD_BUTTON_STYLE_UNSPECIFIED;
+  export type CARD_BUTTON_STYLE_PRIMARY = typeof CardButtonStyle.CARD_BUTTON_STYLE_PRIMARY;
+  export type CARD_BUTTON_STYLE_DANGER = typeof CardButtonStyle.CARD_BUTTON_STYLE_DANGER;
+  export type UNRECOGNIZED = typeof CardButtonStyle.UNRECOGNIZED;
+}
+
+/** A person or a bot, as others see them. */
 export interface Account {
   id: number;
   /** Unique after Unicode NFKC normalisation and case folding. */
@@ -96,7 +149,11 @@ export interface Account {
    * Absent if there is none. Its expiry event comes a little late, and needs a quorum, so check
    * the time too.
    */
-  status?: AccountStatus | undefined;
+  status?:
+    | AccountStatus
+    | undefined;
+  /** A program uses it; see CreateBot. Absent for a person. */
+  bot?: boolean | undefined;
 }
 
 /** What someone says that they are doing. */
@@ -232,7 +289,7 @@ export interface Message {
   authorId: number;
   /** The author's username, or "deleted account". */
   author: string;
-  /** UTF-8; empty when deleted. */
+  /** UTF-8; empty when deleted. With a card it has the card's words, and of a long one their start. */
   body: string;
   /** Milliseconds since the Unix epoch. Increases with `seq`, unless the clocks were set back. */
   sentAtMs: number;
@@ -270,6 +327,97 @@ export interface Message {
     | undefined;
   /** Up to 8, in the author's order. A deleted message has none. */
   attachments: Attachment[];
+  /** Only a bot's message can have one. It is shown instead of the body. */
+  card?:
+    | Card
+    | undefined;
+  /** Absent unless one of its links has a preview; see SetLinkPreviews. */
+  previews?: LinkPreviews | undefined;
+}
+
+/** The previews of a message's links. */
+export interface LinkPreviews {
+  links: LinkPreview[];
+}
+
+/** What a linked page says about itself, as plain text. */
+export interface LinkPreview {
+  /** As the message has it. */
+  url: string;
+  title: string;
+  description: string;
+  /** Use Download to get its bytes. */
+  picture?: Attachment | undefined;
+}
+
+/** A formatted message, such as an alert. All its texts are shown as they are, and have no markup. */
+export interface Card {
+  /** What the sender calls itself. Anybody can claim any name, so show it only beside the bot's own. */
+  sender: string;
+  sections: CardSection[];
+}
+
+/** Parts of a card that belong together. */
+export interface CardSection {
+  /** It is set apart by a bar at its side. */
+  framed: boolean;
+  /** Of the bar, such as `#2eb886`; empty = grey. */
+  colour: string;
+  parts: CardPart[];
+}
+
+/** One block of a card. */
+export interface CardPart {
+  kind: CardPartKind;
+  spans: CardSpan[];
+  rows: CardRow[];
+  buttons: CardButton[];
+}
+
+/** A field, or a row of a table. */
+export interface CardRow {
+  cells: CardCell[];
+  /** The field takes the whole width. */
+  wide: boolean;
+}
+
+/** A field's label or value, or a cell of a table. */
+export interface CardCell {
+  spans: CardSpan[];
+}
+
+/** A piece of text in one style. It may have line breaks. */
+export interface CardSpan {
+  text: string;
+  bold: boolean;
+  italic: boolean;
+  struck: boolean;
+  code: boolean;
+  /** Makes it a link. It begins with `http://`, `https://` or `mailto:`, or is a room's `/r/ID`. */
+  url: string;
+  /** It names this account. */
+  accountId: number;
+  /** It says this time, which clients may show in the reader's time zone instead. */
+  atMs: number;
+}
+
+/** A link, a button for the bot's app, or a menu of such buttons. */
+export interface CardButton {
+  label: string;
+  /** As in CardSpan. */
+  url: string;
+  /** What the app gets when it is clicked; see Click. With no URL, action or choices it is disabled. */
+  action: string;
+  style: CardButtonStyle;
+  /** A question to ask first. */
+  confirm: string;
+  choices: CardChoice[];
+}
+
+/** An item of a button's menu. */
+export interface CardChoice {
+  label: string;
+  action: string;
 }
 
 /** A summary of a message's thread. */
@@ -319,6 +467,7 @@ function createBaseAccount(): Account {
     deactivated: undefined,
     avatarVersion: undefined,
     status: undefined,
+    bot: undefined,
   };
 }
 
@@ -356,6 +505,9 @@ export const Account: MessageFns<Account> = {
     }
     if (message.status !== undefined) {
       AccountStatus.encode(message.status, writer.uint32(106).fork()).join();
+    }
+    if (message.bot !== undefined) {
+      writer.uint32(112).bool(message.bot);
     }
     return writer;
   },
@@ -459,6 +611,14 @@ export const Account: MessageFns<Account> = {
             }
 
             message.status = AccountStatus.decode(reader, reader.uint32());
+            continue;
+          }
+          case 14: {
+            if (tag !== 112) {
+              break;
+            }
+
+            message.bot = reader.bool();
             continue;
           }
         }
@@ -1229,6 +1389,8 @@ function createBaseMessage(): Message {
     threadRootSeq: 0,
     thread: undefined,
     attachments: [],
+    card: undefined,
+    previews: undefined,
   };
 }
 
@@ -1297,6 +1459,12 @@ export const Message: MessageFns<Message> = {
     }
     for (const v of message.attachments) {
       Attachment.encode(v!, writer.uint32(162).fork()).join();
+    }
+    if (message.card !== undefined) {
+      Card.encode(message.card, writer.uint32(170).fork()).join();
+    }
+    if (message.previews !== undefined) {
+      LinkPreviews.encode(message.previews, writer.uint32(178).fork()).join();
     }
     return writer;
   },
@@ -1482,6 +1650,735 @@ export const Message: MessageFns<Message> = {
             }
 
             message.attachments.push(Attachment.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 21: {
+            if (tag !== 170) {
+              break;
+            }
+
+            message.card = Card.decode(reader, reader.uint32());
+            continue;
+          }
+          case 22: {
+            if (tag !== 178) {
+              break;
+            }
+
+            message.previews = LinkPreviews.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseLinkPreviews(): LinkPreviews {
+  return { links: [] };
+}
+
+export const LinkPreviews: MessageFns<LinkPreviews> = {
+  encode(message: LinkPreviews, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.links) {
+      LinkPreview.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LinkPreviews {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLinkPreviews();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.links.push(LinkPreview.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseLinkPreview(): LinkPreview {
+  return { url: "", title: "", description: "", picture: undefined };
+}
+
+export const LinkPreview: MessageFns<LinkPreview> = {
+  encode(message: LinkPreview, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.url !== "") {
+      writer.uint32(10).string(message.url);
+    }
+    if (message.title !== "") {
+      writer.uint32(18).string(message.title);
+    }
+    if (message.description !== "") {
+      writer.uint32(26).string(message.description);
+    }
+    if (message.picture !== undefined) {
+      Attachment.encode(message.picture, writer.uint32(34).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LinkPreview {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLinkPreview();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.url = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.title = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.description = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.picture = Attachment.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCard(): Card {
+  return { sender: "", sections: [] };
+}
+
+export const Card: MessageFns<Card> = {
+  encode(message: Card, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.sender !== "") {
+      writer.uint32(10).string(message.sender);
+    }
+    for (const v of message.sections) {
+      CardSection.encode(v!, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Card {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCard();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.sender = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.sections.push(CardSection.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCardSection(): CardSection {
+  return { framed: false, colour: "", parts: [] };
+}
+
+export const CardSection: MessageFns<CardSection> = {
+  encode(message: CardSection, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.framed !== false) {
+      writer.uint32(8).bool(message.framed);
+    }
+    if (message.colour !== "") {
+      writer.uint32(18).string(message.colour);
+    }
+    for (const v of message.parts) {
+      CardPart.encode(v!, writer.uint32(26).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CardSection {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCardSection();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.framed = reader.bool();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.colour = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.parts.push(CardPart.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCardPart(): CardPart {
+  return { kind: 0, spans: [], rows: [], buttons: [] };
+}
+
+export const CardPart: MessageFns<CardPart> = {
+  encode(message: CardPart, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.kind !== 0) {
+      writer.uint32(8).int32(message.kind);
+    }
+    for (const v of message.spans) {
+      CardSpan.encode(v!, writer.uint32(18).fork()).join();
+    }
+    for (const v of message.rows) {
+      CardRow.encode(v!, writer.uint32(26).fork()).join();
+    }
+    for (const v of message.buttons) {
+      CardButton.encode(v!, writer.uint32(34).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CardPart {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCardPart();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.kind = reader.int32() as any;
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.spans.push(CardSpan.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.rows.push(CardRow.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.buttons.push(CardButton.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCardRow(): CardRow {
+  return { cells: [], wide: false };
+}
+
+export const CardRow: MessageFns<CardRow> = {
+  encode(message: CardRow, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.cells) {
+      CardCell.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.wide !== false) {
+      writer.uint32(16).bool(message.wide);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CardRow {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCardRow();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.cells.push(CardCell.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.wide = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCardCell(): CardCell {
+  return { spans: [] };
+}
+
+export const CardCell: MessageFns<CardCell> = {
+  encode(message: CardCell, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.spans) {
+      CardSpan.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CardCell {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCardCell();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.spans.push(CardSpan.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCardSpan(): CardSpan {
+  return { text: "", bold: false, italic: false, struck: false, code: false, url: "", accountId: 0, atMs: 0 };
+}
+
+export const CardSpan: MessageFns<CardSpan> = {
+  encode(message: CardSpan, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.text !== "") {
+      writer.uint32(10).string(message.text);
+    }
+    if (message.bold !== false) {
+      writer.uint32(16).bool(message.bold);
+    }
+    if (message.italic !== false) {
+      writer.uint32(24).bool(message.italic);
+    }
+    if (message.struck !== false) {
+      writer.uint32(32).bool(message.struck);
+    }
+    if (message.code !== false) {
+      writer.uint32(40).bool(message.code);
+    }
+    if (message.url !== "") {
+      writer.uint32(50).string(message.url);
+    }
+    if (message.accountId !== 0) {
+      writeUint64(writer.uint32(56), message.accountId);
+    }
+    if (message.atMs !== 0) {
+      writeUint64(writer.uint32(64), message.atMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CardSpan {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCardSpan();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.text = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.bold = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.italic = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.struck = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.code = reader.bool();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.url = reader.string();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.accountId = readUint64(reader);
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.atMs = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCardButton(): CardButton {
+  return { label: "", url: "", action: "", style: 0, confirm: "", choices: [] };
+}
+
+export const CardButton: MessageFns<CardButton> = {
+  encode(message: CardButton, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.label !== "") {
+      writer.uint32(10).string(message.label);
+    }
+    if (message.url !== "") {
+      writer.uint32(18).string(message.url);
+    }
+    if (message.action !== "") {
+      writer.uint32(26).string(message.action);
+    }
+    if (message.style !== 0) {
+      writer.uint32(32).int32(message.style);
+    }
+    if (message.confirm !== "") {
+      writer.uint32(42).string(message.confirm);
+    }
+    for (const v of message.choices) {
+      CardChoice.encode(v!, writer.uint32(50).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CardButton {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCardButton();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.label = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.url = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.action = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.style = reader.int32() as any;
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.confirm = reader.string();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.choices.push(CardChoice.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCardChoice(): CardChoice {
+  return { label: "", action: "" };
+}
+
+export const CardChoice: MessageFns<CardChoice> = {
+  encode(message: CardChoice, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.label !== "") {
+      writer.uint32(10).string(message.label);
+    }
+    if (message.action !== "") {
+      writer.uint32(18).string(message.action);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CardChoice {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCardChoice();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.label = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.action = reader.string();
             continue;
           }
         }

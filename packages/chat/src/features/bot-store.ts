@@ -1,0 +1,71 @@
+// What a bot has besides its account, and who manages it.
+import { type BotCommand, BotCommands, ParleyError } from "@parley/protocol";
+import { CachedMap } from "../access-cache.ts";
+import { hexOf } from "../bytes.ts";
+import { denied } from "../checks.ts";
+import { blob, int, rowId, Table, text } from "../sql/table.ts";
+import { isAdmin } from "../state/access.ts";
+import type { AccessChange } from "../state/changes.ts";
+import type { ApplyContext, Rows } from "../state/context.ts";
+import type { AccountRow } from "../state/tables.ts";
+
+export const BOTS = new Table("bots", {
+  tag: 80,
+  columns: {
+    accountId: rowId,
+    makerId: int,
+    /** The room whose admins manage this webhook; 0 = the instance's owner made the bot. */
+    roomId: int,
+    /** See `Tokens.sealOf`. */
+    sealKey: blob,
+    /** An encoded BotCommands. */
+    commands: blob,
+    requestUrl: text,
+    signingSecret: text,
+  },
+  indexes: { bots_by_maker: "(maker_id)", bots_by_room: "(room_id)" },
+});
+export type BotRow = Readonly<typeof BOTS.blank>;
+
+export interface CachedBot extends Pick<BotRow, "requestUrl" | "signingSecret"> {
+  /** In hex. */
+  readonly sealKey: string;
+  readonly commands: readonly BotCommand[];
+}
+export const CACHED_BOTS = new CachedMap<CachedBot>("bots");
+
+export function botChange(bot: BotRow): AccessChange {
+  const { accountId, requestUrl, signingSecret } = bot;
+  const { commands } = BotCommands.decode(bot.commands);
+  const sealKey = hexOf(bot.sealKey);
+  return CACHED_BOTS.change(accountId, { sealKey, commands, requestUrl, signingSecret });
+}
+
+export function saveBot({ db, changes }: ApplyContext, bot: BotRow): void {
+  db.put(BOTS, bot);
+  changes.push(botChange(bot));
+}
+
+/** The instance's owner manages all bots, and a room's admins its webhooks. */
+export function manages(rows: Rows, actor: AccountRow, botId: number): boolean {
+  const bot = rows.db.get(BOTS.byKey, botId);
+  if (bot === undefined || actor.bot) return false;
+  return actor.owner || isAdmin(rows.memberRow(bot.roomId, actor.id));
+}
+
+export function managedBot(
+  { state, db }: ApplyContext,
+  actor: AccountRow,
+  botId: number,
+): { account: AccountRow; bot: BotRow } {
+  const [account, bot] = [state.liveAccount(botId), db.get(BOTS.byKey, botId)];
+  if (account === undefined || bot === undefined) {
+    throw new ParleyError("ACCOUNT_NOT_FOUND", "There is no such bot.");
+  }
+  if (manages(state, actor, botId)) return { account, bot };
+  throw notManaged();
+}
+
+export function notManaged(): ParleyError {
+  return denied("Only the instance owner can manage bots, and a room's admins its webhooks.");
+}

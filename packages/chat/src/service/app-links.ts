@@ -1,0 +1,209 @@
+// The apps that are connected, here and at other nodes. An app may have several links, and its
+// newest gets the events, commands and clicks. Nodes gossip their links, so an older one takes over
+// when a newer one's node falls silent. For a moment two may deliver, which only repeats events.
+import {
+  type AppSignal,
+  type Ephemeral,
+  type Interaction,
+  LIMITS,
+  ParleyError,
+} from "@parley/protocol";
+import type { Apps, Identity } from "../asked-node.ts";
+import { signInEnded } from "../checks.ts";
+import { CountMap, SetMap } from "../collections.ts";
+import { AppLink, type AppReceiver, type LinkOwner, type LinkParts } from "./app-link.ts";
+import type { Authentication } from "./authentication.ts";
+import type { FanOut } from "./fan-out.ts";
+import { ephemeralField } from "./frame-writer.ts";
+import { BoundedTable } from "./limits.ts";
+import type { Timer } from "./ports.ts";
+import type { Replica } from "./replica.ts";
+
+const GOSSIP_MS = 1_000;
+const HEARD_MS_MAX = 3 * GOSSIP_MS;
+/** A node that is cut off for longer sends its apps away, to find one that has their events. */
+const STALE_MS_MAX = 5_000;
+/** For the way to the app's node and back. */
+const RELAY_MS = 500;
+/** On one node (P11). A further link of an app displaces its oldest. */
+const LINKS_PER_APP_MAX = 10;
+const CALLS_PER_ACCOUNT_MAX = 8;
+const REMEMBERED_CALLS_MAX = 4_096;
+
+interface Parts extends LinkParts {
+  readonly replica: LinkParts["replica"] &
+    Pick<Replica, "onApplied" | "tellApps" | "onApps" | "staleMs">;
+  readonly authentication: Pick<Authentication, "keepAlive">;
+  readonly fanOut: Pick<FanOut, "liveOf">;
+  readonly nodeId: number;
+}
+
+/** What a peer has last said: by bot, since when its newest link stands. */
+interface Heard {
+  readonly atMs: number;
+  readonly since: ReadonlyMap<number, number>;
+}
+
+export class AppLinks implements Apps, LinkOwner {
+  readonly #parts: Parts;
+  /** By bot, oldest first. */
+  readonly #links = new SetMap<AppLink>();
+  readonly #identities = new Map<AppLink, Identity>();
+  readonly #heard = new Map<number, Heard>();
+  readonly #callsUnderWay = new CountMap<number>();
+  /** By the number that this node gave a call to a peer, what takes its outcome. */
+  readonly #relayed = new Map<number, (isAcknowledged: boolean) => void>();
+  /** By account and request id, so that a retry doesn't reach the app again. */
+  readonly #outcomes = new BoundedTable<string, Promise<boolean>>(REMEMBERED_CALLS_MAX);
+  #nextCallId = 1;
+  #timer: Timer | undefined;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    const look = () => this.#look();
+    parts.replica.onApplied({ onBatchEnd: look, onJump: look });
+    parts.replica.onApps((signal, peerId) => this.#hear(signal, peerId));
+  }
+
+  /** The link ends with the identity's token, if that has one. */
+  open(identity: Identity, since: number, receiver: AppReceiver): AppLink {
+    const link = new AppLink(this.#parts, this, identity, since, receiver);
+    const [oldest, ...others] = this.#links.of(identity.accountId);
+    if (others.length + 1 >= LINKS_PER_APP_MAX) {
+      oldest?.close(new ParleyError("OVERLOADED", "the app has too many connections"));
+    }
+    this.#links.add(identity.accountId, link);
+    this.#identities.set(link, identity);
+    this.#tell();
+    this.#timer ??= this.#parts.clock.after(GOSSIP_MS, () => this.#tick());
+    link.wake();
+    return link;
+  }
+
+  close(error: ParleyError): void {
+    for (const link of [...this.#identities.keys()]) link.close(error);
+    this.#timer?.cancel();
+  }
+
+  onClosed(link: AppLink): void {
+    this.#links.remove(link.actor.accountId, link);
+    this.#identities.delete(link);
+    this.#tell();
+  }
+
+  isNewest(link: AppLink): boolean {
+    return this.#newest(link.actor.accountId) === link;
+  }
+
+  async call(interaction: Interaction): Promise<boolean> {
+    const { accountId, botId } = interaction;
+    if (this.#callsUnderWay.get(accountId) === CALLS_PER_ACCOUNT_MAX) {
+      throw new ParleyError("RATE_LIMITED", "too many commands are under way", {
+        retryAfterMs: RELAY_MS,
+      });
+    }
+    this.#callsUnderWay.add(accountId, 1);
+    const newest = this.#newest(botId);
+    const outcome =
+      typeof newest === "number" ? this.#relay(interaction, newest) : this.#callHere(interaction);
+    return await outcome.finally(() => this.#callsUnderWay.add(accountId, -1));
+  }
+
+  show(ephemeral: Ephemeral): void {
+    this.#showHere(ephemeral);
+    this.#parts.replica.tellApps({ signal: { $case: "ephemeral", value: ephemeral } });
+  }
+
+  /** A link of this node, or the id of the peer that has it. */
+  #newest(botId: number): AppLink | number | undefined {
+    const { clock, nodeId } = this.#parts;
+    const own = this.#newestHere(botId);
+    let best = { nodeId, since: own?.since ?? -1 };
+    for (const [peerId, heard] of this.#heard) {
+      const since = heard.since.get(botId);
+      if (since === undefined || clock.monotonicMs() - heard.atMs > HEARD_MS_MAX) continue;
+      if ((since - best.since || peerId - best.nodeId) > 0) best = { nodeId: peerId, since };
+    }
+    return best.nodeId === nodeId ? own : best.nodeId;
+  }
+
+  #newestHere(botId: number): AppLink | undefined {
+    return [...this.#links.of(botId)].sort((x, y) => x.since - y.since).at(-1);
+  }
+
+  #callHere(interaction: Interaction): Promise<boolean> {
+    const key = `${interaction.accountId} ${interaction.requestId}`;
+    const outcome =
+      this.#outcomes.get(key) ?? this.#newestHere(interaction.botId)?.call(interaction);
+    if (outcome !== undefined) this.#outcomes.set(key, outcome);
+    return outcome ?? Promise.resolve(false);
+  }
+
+  #relay(interaction: Interaction, peerId: number): Promise<boolean> {
+    const { replica, clock } = this.#parts;
+    const id = this.#nextCallId++;
+    return new Promise((resolve) => {
+      const settle = (isAcknowledged: boolean) => {
+        timer.cancel();
+        this.#relayed.delete(id);
+        resolve(isAcknowledged);
+      };
+      const timer = clock.after(LIMITS.appAnswerMsMax + RELAY_MS, () => settle(false));
+      this.#relayed.set(id, settle);
+      replica.tellApps({ signal: { $case: "call", value: { id, interaction } } }, peerId);
+    });
+  }
+
+  #showHere(ephemeral: Ephemeral): void {
+    const field = ephemeralField(ephemeral);
+    for (const { outlet } of [...this.#parts.fanOut.liveOf(ephemeral.accountId)]) {
+      outlet.ephemeral?.(field);
+    }
+  }
+
+  #hear({ signal }: AppSignal, peerId: number): void {
+    const { replica, clock } = this.#parts;
+    if (signal?.$case === "ephemeral") this.#showHere(signal.value);
+    else if (signal?.$case === "outcome") {
+      this.#relayed.get(signal.value.id)?.(signal.value.acknowledged);
+    } else if (signal?.$case === "links") {
+      const since = new Map(signal.value.links.map((link) => [link.botId, link.since]));
+      if (since.size === 0) this.#heard.delete(peerId);
+      else this.#heard.set(peerId, { atMs: clock.monotonicMs(), since });
+      this.#look();
+    } else if (signal?.value.interaction !== undefined) {
+      const { id, interaction } = signal.value;
+      void this.#callHere(interaction).then((acknowledged) =>
+        replica.tellApps({ signal: { $case: "outcome", value: { id, acknowledged } } }, peerId),
+      );
+    }
+  }
+
+  #tell(): void {
+    const links = [...this.#links.keys()].map((botId) => ({
+      botId,
+      since: this.#newestHere(botId)?.since ?? 0,
+    }));
+    this.#parts.replica.tellApps({ signal: { $case: "links", value: { links } } });
+  }
+
+  /** Ends the links whose token has ended, and lets the others deliver. */
+  #look(): void {
+    for (const [link, { accountId, sessionId }] of this.#identities) {
+      if (this.#parts.replica.accessCache.refusal(accountId, sessionId)) link.close(signInEnded());
+      else link.wake();
+    }
+  }
+
+  #tick(): void {
+    const { replica, clock, authentication } = this.#parts;
+    for (const [link, identity] of this.#identities) {
+      authentication.keepAlive(identity);
+      if (replica.staleMs() <= STALE_MS_MAX) continue;
+      link.close(new ParleyError("NO_QUORUM", "this node can't reach the majority"));
+    }
+    this.#look();
+    this.#tell();
+    this.#timer = this.#links.size > 0 ? clock.after(GOSSIP_MS, () => this.#tick()) : undefined;
+  }
+}

@@ -1,0 +1,125 @@
+// The chat as a bot sees it, for the edges that speak other chats' protocols. They call the same
+// operations as any client, but with messages instead of bytes.
+import {
+  BotScope,
+  BotTokenKind,
+  type Codec,
+  Consistency,
+  messageOf,
+  OPERATIONS,
+  type OperationName,
+  type RequestOf,
+  type ResponseOf,
+} from "@parley/protocol";
+import type { AccessCache } from "../access-cache.ts";
+import type { Caller, Identity } from "../asked-node.ts";
+import { unauthenticated } from "../checks.ts";
+import { grantsOf } from "../grants.ts";
+import type { InternalRead } from "../operation.ts";
+import type { AppLink, AppReceiver } from "./app-link.ts";
+import type { AppLinks } from "./app-links.ts";
+import type { Dispatcher } from "./dispatcher.ts";
+import type { Clock } from "./ports.ts";
+
+export type BotCaller = Caller & { readonly identity: Identity };
+
+const LINEARIZABLE = { consistency: Consistency.CONSISTENCY_LINEARIZABLE, minRevision: 0 };
+const WRITING = grantsOf(BotTokenKind.BOT_TOKEN_KIND_API, [BotScope.BOT_SCOPE_WRITE]);
+
+/** Every method that waits rejects with a ParleyError. */
+export class BotGateway {
+  readonly clock: Clock;
+  readonly #dispatcher: Dispatcher;
+  readonly #apps: AppLinks;
+  readonly #checkServing: () => void;
+
+  constructor(dispatcher: Dispatcher, apps: AppLinks, clock: Clock, checkServing: () => void) {
+    this.#dispatcher = dispatcher;
+    this.#apps = apps;
+    this.clock = clock;
+    this.#checkServing = checkServing;
+  }
+
+  get accessCache(): AccessCache {
+    return this.#dispatcher.accessCache;
+  }
+
+  /** A token is unknown only after this node has caught up. A person's token is unknown here. */
+  identify(token: string, kind: BotTokenKind, caller: Caller): Promise<Identity> {
+    const { authentication } = this.#dispatcher;
+    return this.#counted(async () => {
+      const identity =
+        authentication.lookUp(token, kind) ??
+        (await authentication.lookUpCurrent(token, caller, kind));
+      if (identity.bot === undefined) throw unauthenticated();
+      return identity;
+    });
+  }
+
+  /** For a bot that answers a command or a click. That needs no token, and it may only write. */
+  answering(botId: number): Identity {
+    const bot = { grants: WRITING, roomId: 0 };
+    return { accountId: botId, sessionId: 0, expiresAtMs: Number.MAX_SAFE_INTEGER, bot };
+  }
+
+  /** See `Tokens.sealOf`. */
+  sealOf(botId: number, content: Uint8Array): Uint8Array | undefined {
+    return this.#dispatcher.authentication.sealOf(botId, content);
+  }
+
+  /** Afterwards this node knows all that was acknowledged anywhere, also a token's revocation. */
+  becomeCurrent(caller: Caller): Promise<void> {
+    return this.#counted(async () => {
+      await this.#dispatcher.reads.freshen(LINEARIZABLE, caller);
+      const { accountId = 0, sessionId = 0 } = caller.identity ?? {};
+      const refusal = this.accessCache.refusal(accountId, sessionId);
+      if (refusal !== undefined) throw refusal;
+    });
+  }
+
+  call<N extends OperationName>(
+    name: N,
+    fields: Partial<RequestOf<N>>,
+    caller: BotCaller,
+  ): Promise<ResponseOf<N>> {
+    const { request, response } = OPERATIONS[name] as Record<"request" | "response", Codec<object>>;
+    return this.#counted(async () => {
+      const answer = await this.#dispatcher.execute(name, messageOf(request, fields), caller);
+      return response.decode(answer) as ResponseOf<N>;
+    });
+  }
+
+  /** Checks no scope. */
+  ask<Question extends { accountId: number }, Answer>(
+    read: InternalRead<Question, Answer>,
+    question: NoInfer<Omit<Question, "accountId">>,
+    caller: BotCaller,
+  ): Promise<Answer> {
+    const whole = { ...question, accountId: caller.identity.accountId } as Question;
+    return this.#counted(() => this.#dispatcher.reads.ask(read, whole, caller));
+  }
+
+  /** From now on the app's events wait for it. Resolves with the revision for `link`. */
+  announceApp(caller: BotCaller): Promise<number> {
+    const dispatcher = this.#dispatcher;
+    return this.#counted(async () => {
+      const command = dispatcher.command("connectApp", {}, caller.identity);
+      return (await dispatcher.submit(command, caller)).revision;
+    });
+  }
+
+  /** Of an app's links, the one with the highest `since` gets its events. */
+  link(identity: Identity, since: number, receiver: AppReceiver): AppLink {
+    this.#checkServing();
+    return this.#apps.open(identity, since, receiver);
+  }
+
+  async #counted<T>(work: () => Promise<T>): Promise<T> {
+    try {
+      this.#checkServing();
+      return await work();
+    } catch (cause) {
+      throw this.#dispatcher.refused(cause);
+    }
+  }
+}

@@ -1,0 +1,94 @@
+// A card's words as plain text. They are its message's body, which search, pushes and older clients
+// use. It has its own import path, which keeps it out of the SDK.
+import {
+  type Card,
+  type CardButton,
+  type CardPart,
+  CardPartKind,
+  type CardSpan,
+} from "./generated/parley/v1/types.ts";
+
+const ELLIPSIS = "…";
+
+/** Where a card's links may lead. */
+export function isCardUrl(url: string): boolean {
+  return /^(?:(?:https?:\/\/|mailto:)[!-~\xa1-\uffff]+|\/r\/\d{1,16})$/i.test(url);
+}
+
+export function partsOf({ sections }: Card): CardPart[] {
+  return sections.flatMap(({ parts }) => parts);
+}
+
+export function spansOf({ spans, rows }: CardPart): CardSpan[] {
+  return [...spans, ...rows.flatMap(({ cells }) => cells.flatMap((cell) => cell.spans))];
+}
+
+/** What a reader has to lay out. */
+export function elementsIn(card: Card): number {
+  let count = card.sections.length;
+  for (const part of partsOf(card)) {
+    count += 1 + spansOf(part).length;
+    for (const { cells } of part.rows) count += 1 + cells.length;
+    for (const { choices } of part.buttons) count += 1 + choices.length;
+  }
+  return count;
+}
+
+/** The buttons that call the card's app, and the items of its menus, in their order. */
+export function actionsOf(card: Card): Pick<CardButton, "label" | "action" | "confirm">[] {
+  const buttons = partsOf(card).flatMap((part) => part.buttons);
+  const all = buttons.flatMap((button) => [
+    button,
+    ...button.choices.map((choice) => ({ ...choice, confirm: button.confirm })),
+  ]);
+  return all.filter(({ action }) => action !== "");
+}
+
+/** Only links, code blocks and quotations keep their Markdown. */
+export function textOfCard(card: Card): string {
+  return partsOf(card)
+    .map(textOfPart)
+    .filter((text) => text.trim() !== "")
+    .join("\n");
+}
+
+function textOfPart({ kind, spans, rows, buttons }: CardPart): string {
+  const lines = (between: string) =>
+    rows.map(({ cells }) => {
+      const texts = cells.map((cell) => textOfSpans(cell.spans));
+      return texts.filter((text) => text !== "").join(between);
+    });
+  switch (kind) {
+    case CardPartKind.CARD_PART_KIND_CODE:
+      return ["```", spans.map(({ text }) => text).join(""), "```"].join("\n");
+    case CardPartKind.CARD_PART_KIND_QUOTE:
+      return textOfSpans(spans).replace(/^/gm, "> ");
+    case CardPartKind.CARD_PART_KIND_FIELDS:
+      return lines(": ").join("\n");
+    case CardPartKind.CARD_PART_KIND_TABLE:
+      return lines(" · ").join("\n");
+    case CardPartKind.CARD_PART_KIND_BUTTONS:
+      return buttons.map(({ label, url }) => linked(label, url)).join(" · ");
+    default:
+      return textOfSpans(spans);
+  }
+}
+
+function textOfSpans(spans: readonly CardSpan[]): string {
+  return spans.map(({ text, url }) => linked(text, url)).join("");
+}
+
+function linked(label: string, url: string): string {
+  if (url === "" || url === label || url.startsWith("/")) return label;
+  const isPaired = /^(?:[^[\]]|\[[^[\]]*\])*$/.test(label);
+  const target = url.replaceAll("(", "%28").replaceAll(")", "%29");
+  return isPaired ? `[${label}](${target})` : `${label} <${url}>`;
+}
+
+/** The text, or as much of it as fits with an ellipsis. No character is split. */
+export function cutToBytes(text: string, bytesMax: number): string {
+  if (text.length * 3 <= bytesMax) return text;
+  const fitting = (bytes: number) => new TextEncoder().encodeInto(text, new Uint8Array(bytes)).read;
+  if (fitting(bytesMax) === text.length) return text;
+  return text.slice(0, fitting(Math.max(0, bytesMax - 3))) + ELLIPSIS;
+}
