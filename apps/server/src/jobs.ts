@@ -2,11 +2,20 @@
 import type { JobFactory } from "@parley/node/job-host";
 import type { ClusterConfig, ServerNode } from "./config/load.ts";
 
-/** The jobs that the configuration turns on. The others' files are not even loaded. */
-export async function loadJobs(config: ClusterConfig, self: ServerNode): Promise<JobFactory[]> {
-  const { push, backup, statefulSet } = config;
+/**
+ * The jobs that the configuration turns on. The others' files are not even loaded. `origin` is
+ * where browsers and apps reach this node.
+ */
+export async function loadJobs(
+  config: ClusterConfig,
+  self: ServerNode,
+  origin: () => string,
+): Promise<JobFactory[]> {
+  const { push, backup, statefulSet, appNetworks: networks, previewNetworks } = config;
   const jobs: (JobFactory | false | "" | undefined)[] = [
     !self.isWitness && (await import("@parley/node/later-job")).laterJob,
+    !self.isWitness && (await import("./slack/job.ts")).appsJob({ networks, origin }),
+    !self.isWitness && (await import("./link-previews/job.ts")).linkPreviewsJob(previewNetworks),
     push && !self.isWitness && (await import("./push/job.ts")).webPushJob(push),
     backup && (await import("./backup/job.ts")).backupJob(backup, self.dbPath),
     statefulSet && (await import("./kubernetes/job.ts")).membersJob(statefulSet),

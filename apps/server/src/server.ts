@@ -12,7 +12,6 @@ import { sharedSettings } from "./config/shared-settings.ts";
 import { GrpcServer } from "./grpc/grpc-server.ts";
 import { HttpServer } from "./http/http-server.ts";
 import { MemberOrigins } from "./http/member-origins.ts";
-import { ROUTES, type RouteParts } from "./http/routes.ts";
 import { WebApp } from "./http/web-app.ts";
 import { loadJobs } from "./jobs.ts";
 import { connectionsPerPort } from "./listening/fd-limit.ts";
@@ -24,6 +23,7 @@ import { Metrics } from "./metrics/metrics.ts";
 import { PeerNetwork } from "./peers/transport.ts";
 import { pushPort } from "./push/port.ts";
 import { Readiness } from "./readiness.ts";
+import { ROUTES, type RouteParts } from "./routes.ts";
 import { systemClock } from "./system/clock.ts";
 import { createPasswordHasher } from "./system/password.ts";
 import { sha256, systemRandom } from "./system/random.ts";
@@ -48,6 +48,7 @@ export class ParleyServer {
   readonly #tls: NodeTls | undefined;
   readonly #setupToken: SetupToken | undefined;
   readonly #metrics: Metrics;
+  readonly #origins: MemberOrigins;
   readonly #grpc: GrpcServer;
   readonly #http: HttpServer<RouteParts>;
   readonly #listeners: Listeners;
@@ -65,6 +66,7 @@ export class ParleyServer {
     refuseUnfinishedRestore(self.dbPath);
     this.#setupToken = setupTokenFor(config, self);
     this.#metrics = this.#createMetrics();
+    this.#origins = this.#createOrigins();
 
     const security = config.insecure ? undefined : { tls, logger };
     const peers = new PeerNetwork(security, config.peerTransport);
@@ -86,7 +88,7 @@ export class ParleyServer {
       readiness: () => this.#readiness.report(this.#grpc.connectionCount),
       metrics: this.#metrics,
       metricsFor: config.metricsFor,
-      origins: this.#createOrigins(),
+      origins: this.#origins,
       webApp: self.isWitness ? undefined : WebApp.load(),
       warnings: new RareWarnings(logger, systemClock),
     });
@@ -110,7 +112,7 @@ export class ParleyServer {
     warnOfRisks(config, self, logger);
     this.#tls?.watch();
     // Loaded first, so that the libraries don't hold up a running node.
-    const jobs = await loadJobs(config, self);
+    const jobs = await loadJobs(config, self, () => this.#origins.first);
     await this.#node.start(jobs);
     if (this.#readiness.phase === "stopping") return;
     this.#readiness.phase = "serving";

@@ -85,6 +85,10 @@ export interface ClusterConfig {
   readonly backup: BackupConfig | undefined;
   /** Undefined: turned off. */
   readonly push: PushConfig | undefined;
+  /** Private networks that apps' request URLs may lead into. */
+  readonly appNetworks: Networks;
+  /** Private networks whose pages get previews. */
+  readonly previewNetworks: Networks;
   /** The StatefulSet whose size the membership follows. Undefined: operators change it. */
   readonly statefulSet: string | undefined;
   readonly logLevel: LogLevel;
@@ -278,6 +282,8 @@ function parse(file: string, text: string, options: ParseOptions): ClusterConfig
     metricsFor: parsed.http?.metrics_for && new Networks(parsed.http.metrics_for),
     backup: parsed.backup && backupIn(dirname(file), parsed.backup),
     push: pushOf(parsed),
+    appNetworks: new Networks(parsed.apps?.allow_networks ?? []),
+    previewNetworks: new Networks(parsed.link_previews?.allow_networks ?? []),
     statefulSet: parsed.kubernetes?.stateful_set,
     logLevel: parsed.log?.level ?? "info",
     warnings,

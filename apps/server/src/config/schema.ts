@@ -14,6 +14,7 @@ import {
   PUSH_TIMEOUT_SECONDS,
 } from "./defaults.ts";
 import { Networks } from "./networks.ts";
+import { isMap, LISTED_MAX, list, optionalSection, section } from "./sections.ts";
 import {
   about,
   bytes,
@@ -30,40 +31,10 @@ import {
 const LOG_LEVELS = ["debug", "info", "warn", "error"] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
 
-const LISTED_MAX = 64;
-
 const count = capped(whole(1), 1_000_000_000);
 const size = (min: number) => capped(bytes(min), 1024 ** 5);
 /** Ten years is also the longest sign-in that the chat accepts. */
 const time = capped(milliseconds(1), 10 * 365 * 24 * 60 * 60 * 1_000);
-
-const isMap = (value: unknown) =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-
-/** Reports every unknown key. `strictObject` would report only the first. */
-function section<const E extends v.ObjectEntries>(entries: E) {
-  const map = written((value) => (isMap(value) ? value : undefined), "a section of settings");
-  return v.pipe(
-    map,
-    v.objectWithRest(entries, v.never()),
-    v.metadata({ entries }),
-  ) as unknown as v.GenericSchema<unknown, v.InferOutput<v.ObjectSchema<E, undefined>>>;
-}
-
-/** A section that may be left out, as may each of its settings. */
-function optionalSection<const E extends v.ObjectEntries>(entries: E) {
-  return v.optional(section(v.partial(v.object(entries)).entries));
-}
-
-function list<const T extends v.GenericSchema>(item: T, min: number, expected: string) {
-  const isList = (value: unknown) =>
-    Array.isArray(value) && value.length >= min && value.length <= LISTED_MAX ? value : undefined;
-  return v.pipe(
-    written(isList, `a list of ${min}–${LISTED_MAX} ${expected}`),
-    v.array(item),
-    v.metadata({ item }),
-  );
-}
 
 function hostIn(value: unknown, name: RegExp): string | undefined {
   if (typeof value !== "string") return undefined;
@@ -382,6 +353,12 @@ const entries = {
       "How long a push service may take to answer.",
       PUSH_TIMEOUT_SECONDS,
     ),
+  }),
+  apps: optionalSection({
+    allow_networks: about(networks, "Private networks that request URLs may lead into.", "none"),
+  }),
+  link_previews: optionalSection({
+    allow_networks: about(networks, "Private networks whose pages get previews.", "none"),
   }),
   log: optionalSection({
     level: about(oneOf(...LOG_LEVELS), "The least severe lines that are logged.", "info"),

@@ -17,6 +17,11 @@ export class HttpError extends Error {
   }
 }
 
+/** The token of the header `Authorization`, or empty. */
+export function bearerOf({ headers }: IncomingMessage): string {
+  return /^Bearer +(\S+) *$/i.exec(headers.authorization ?? "")?.[1] ?? "";
+}
+
 export interface Routed {
   /** Without the query, and still percent-encoded, as are the `params`. */
   readonly path: string;
@@ -38,6 +43,7 @@ export class Exchange {
   /** Once it is set, nobody reads the rest of the body. */
   #refusal: HttpError | undefined;
   #isAnswered = false;
+  #gone: AbortController | undefined;
 
   constructor(request: IncomingMessage, response: ServerResponse, routed: Routed) {
     this.request = request;
@@ -57,6 +63,22 @@ export class Exchange {
   /** A whole answer is on its way, perhaps for a missed deadline, or the client is gone. */
   get isOver(): boolean {
     return this.#isAnswered || this.response.writableEnded || this.request.socket.destroyed;
+  }
+
+  /** Aborted if the client leaves before it has its answer. */
+  get signal(): AbortSignal {
+    if (this.#gone === undefined) {
+      const gone = new AbortController();
+      this.#gone = gone;
+      if (this.request.socket.destroyed) gone.abort();
+      else this.response.once("close", () => this.response.writableEnded || gone.abort());
+    }
+    return this.#gone.signal;
+  }
+
+  /** For the answer that follows. */
+  retryAfter(seconds: number): void {
+    if (!this.response.headersSent) this.response.setHeader("retry-after", seconds);
   }
 
   /** The whole body. Rejects with an `HttpError` if it is too long or too slow. */

@@ -9,10 +9,10 @@ import { expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
 import { freePort } from "../../../../tests/harness/ports.ts";
 import { LOOPBACK, Networks } from "../config/networks.ts";
+import { ROUTES, type RouteParts } from "../routes.ts";
 import { systemClock } from "../system/clock.ts";
 import { type HttpParts, HttpServer } from "./http-server.ts";
 import { MemberOrigins } from "./member-origins.ts";
-import { ROUTES, type RouteParts } from "./routes.ts";
 import type { WebApp } from "./web-app.ts";
 
 const PROBES = ["/livez", "/readyz", "/metrics"];

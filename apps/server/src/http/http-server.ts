@@ -137,7 +137,7 @@ export class HttpServer<Parts> {
     const isBusy = this.#connections > this.#parts.connectionsMax / 2;
     if (isBusy) response.setHeader("connection", "close");
     if (this.#surplus.has(request.socket) && !route.isProbe) {
-      response.setHeader("retry-after", "5");
+      exchange.retryAfter(5);
       return exchange.json(503, { error: "this node is full; try again soon or use another node" });
     }
     try {

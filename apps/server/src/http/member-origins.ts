@@ -37,6 +37,19 @@ export class MemberOrigins {
     return `the page comes from ${origin}, which is not a member of this cluster`;
   }
 
+  /** This node's, or the public one. Empty until the node knows where it listens. */
+  get first(): string {
+    return this.#originsOf(this.#parts.httpAddresses())[0] ?? "";
+  }
+
+  /** The one under which a program has reached this node. It need not be a member's. */
+  originFor({ host = "" }: IncomingHttpHeaders): string {
+    const isPublic = this.#parts.httpAddresses().includes(`https://${host}`);
+    return (
+      originOf(`${this.#parts.isSecure || isPublic ? "https" : "http"}://${host}`) || this.first
+    );
+  }
+
   /** For the page's content security policy: each member, over HTTP and WebSocket. */
   connectSources(): readonly string[] {
     const origins = new Set(this.#originsOf(this.#parts.httpAddresses()));

@@ -11,6 +11,8 @@ const WHOLE_BINARY = 0x82;
 
 export interface OpenSocket {
   readonly socket: WebSocket;
+  /** Holding it keeps the headers in memory. */
+  readonly request: IncomingMessage;
   /** As `socket.send`, but in one plain write. A crowd's node does little else. */
   sendBinary(message: Uint8Array): void;
 }
@@ -31,7 +33,7 @@ export class WebSockets {
       const sendBinary = (message: Uint8Array) => {
         if (socket.readyState === socket.OPEN) raw.write(frameOf(message));
       };
-      serve({ socket, sendBinary });
+      serve({ socket, request, sendBinary });
     });
   }
 

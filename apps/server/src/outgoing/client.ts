@@ -22,6 +22,8 @@ export interface Policy {
   readonly takesBeginning?: boolean;
   /** Only a GET or HEAD is redirected. By default none is, and the redirect is the answer. */
   readonly redirectsMax?: number;
+  /** A further rule for an address that is not the operator's. It also holds for each redirect. */
+  readonly admits?: (url: URL, addresses: readonly string[]) => boolean;
 }
 
 export interface Request {
@@ -31,6 +33,8 @@ export interface Request {
 }
 
 export interface Answer {
+  /** After the redirects. */
+  readonly url: URL;
   readonly status: number;
   /** By their names in lower case. */
   readonly headers: Readonly<Record<string, string>>;
@@ -38,7 +42,7 @@ export interface Answer {
 }
 
 /** An answer whose body is still to come. */
-interface Head extends Omit<Answer, "body"> {
+interface Head extends Omit<Answer, "url" | "body"> {
   readonly pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 }
 
@@ -57,11 +61,12 @@ export class HttpClient {
    * `isTimeout` knows, or with the network's.
    */
   async request(url: URL, request: Request): Promise<Answer> {
-    const { chosenBy, timeoutMs, redirectsMax = 0 } = this.#policy;
+    const { chosenBy, timeoutMs, redirectsMax = 0, admits } = this.#policy;
     let signal: AbortSignal | undefined;
     for (let redirects = 0; ; redirects += 1) {
       if (!/^https?:$/.test(url.protocol)) throw new Error(`${url.protocol} is not HTTP`);
       const addresses = chosenBy === "operator" ? undefined : await checkedAddresses(url, chosenBy);
+      if (addresses && admits?.(url, addresses) === false) throw new Error("a refused address");
       signal ??= AbortSignal.timeout(timeoutMs);
       const answer = await this.#exchange(url, request, addresses, signal);
       const next = redirects < redirectsMax ? redirectOf(url, request, answer) : undefined;
@@ -76,7 +81,7 @@ export class HttpClient {
       const { pieces, ...head } = only
         ? await this.#sendTo(only, url, request, signal)
         : await sendAnywhere(url, request, signal);
-      return { ...head, body: await bodyOf(pieces, this.#policy) };
+      return { ...head, url, body: await bodyOf(pieces, this.#policy) };
     } catch (cause) {
       throw signal.aborted ? signal.reason : cause;
     }

@@ -7,7 +7,7 @@ import { isFcm } from "./services.ts";
 
 const ADDRESS = new URL("https://push.example/send/secret");
 const outcome = (status: number, headers: Record<string, string> = {}, body = "") =>
-  outcomeOf(ADDRESS, { status, headers, body: Buffer.from(body, "latin1") });
+  outcomeOf(ADDRESS, { url: ADDRESS, status, headers, body: Buffer.from(body, "latin1") });
 
 test("FCM is known on all its hosts", () => {
   const at = (hosts: string) => hosts.split(" ").map((host) => isFcm(new URL(`https://${host}/`)));

@@ -1,0 +1,36 @@
+// The routes of Parley's own HTTP API. What answers them needs the descriptors, which are large, so
+// it is loaded with the first request.
+import type { NodeServices } from "@parley/node";
+import { LIMITS } from "@parley/protocol";
+import type { MemberOrigins } from "../http/member-origins.ts";
+import type { Route } from "../http/route.ts";
+
+export interface ApiParts {
+  /** Undefined until the node belongs to a cluster. */
+  readonly services: () => NodeServices | undefined;
+  readonly origins: MemberOrigins;
+}
+
+export const API_ROUTES: readonly Route<ApiParts>[] = [
+  {
+    method: "POST",
+    path: "/v1/:service/:operation",
+    summary: "An operation of the service `Chat` or `Cluster`, with JSON in and out.",
+    bodyBytesMax: LIMITS.clientFrameBytesMax,
+    timeoutMs: LIMITS.requestTimeoutMsMax + 5_000,
+    answer: async (exchange, parts) => (await import("./calls.ts")).answerCall(exchange, parts),
+  },
+  {
+    method: "GET",
+    path: "/v1/events",
+    summary: "The caller's events, as server-sent events that resume from a cursor.",
+    answer: async (exchange, parts) => (await import("./events.ts")).streamEvents(exchange, parts),
+  },
+  {
+    method: "GET",
+    path: "/v1/openapi.json",
+    summary: "The OpenAPI document of these routes.",
+    answer: async (exchange) =>
+      exchange.json(200, (await import("@parley/protocol/openapi")).OPENAPI),
+  },
+];

@@ -1,0 +1,20 @@
+// Every route of the HTTP port. A new one is a file in http/routes/ and a line here.
+import { API_ROUTES } from "./api/routes.ts";
+import type { Route } from "./http/route.ts";
+import { page } from "./http/routes/page.ts";
+import { livez, metrics, readyz } from "./http/routes/probes.ts";
+import { session } from "./http/routes/session.ts";
+import { SLACK_ROUTES } from "./slack/routes.ts";
+
+export const ROUTES = [
+  livez,
+  readyz,
+  metrics,
+  session,
+  ...API_ROUTES,
+  ...SLACK_ROUTES,
+  page,
+] as const;
+
+/** All that the routes need together. The compiler holds server.ts to it. */
+export type RouteParts = typeof ROUTES extends readonly Route<infer Parts>[] ? Parts : never;

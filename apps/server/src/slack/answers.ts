@@ -1,0 +1,193 @@
+// Answers each of Slack's routes, in the way that its clients expect of that route.
+import type { IncomingMessage } from "node:http";
+import type { Caller } from "@parley/chat/asked-node";
+import type { BotGateway } from "@parley/chat/service/bot-gateway";
+import { BotTokenKind } from "@parley/protocol";
+import type { WebSocket } from "ws";
+import { bearerOf, type Exchange } from "../http/exchange.ts";
+import { argumentsOf } from "./arguments.ts";
+import { type Bot, findOwnRoom, type Method } from "./call.ts";
+import { sourceOf } from "./content/content.ts";
+import { SlackError, saying, slackErrorOf } from "./errors.ts";
+import { CHAT_METHODS } from "./methods/chat.ts";
+import { CONVERSATION_METHODS } from "./methods/conversations.ts";
+import { FILE_METHODS, giveFile, takeUpload } from "./methods/files.ts";
+import { USER_METHODS } from "./methods/users.ts";
+import { postSource } from "./posting.ts";
+import { respond } from "./responses.ts";
+import type { SlackParts } from "./routes.ts";
+import { openConnection, serveApp } from "./socket-mode.ts";
+import { redeem } from "./tickets.ts";
+import { type Fields, textOf } from "./values.ts";
+
+const {
+  BOT_TOKEN_KIND_API: API,
+  BOT_TOKEN_KIND_APP: APP,
+  BOT_TOKEN_KIND_WEBHOOK: WEBHOOK,
+} = BotTokenKind;
+
+/** How long a request waits for a leader. It spans an election, and Gitea hangs up after 5 s. */
+const PATIENCE_MS = 4_000;
+const OPEN_CONNECTION = "apps.connections.open";
+/** The close code for a refusal (RFC 6455, 7.4.1). */
+const POLICY_VIOLATION = 1008;
+
+const METHODS: ReadonlyMap<string, Method> = new Map(
+  Object.entries({
+    ...CHAT_METHODS,
+    ...CONVERSATION_METHODS,
+    ...USER_METHODS,
+    ...FILE_METHODS,
+    [OPEN_CONNECTION]: openConnection,
+  }),
+);
+
+/** Of the routes that answer with a word. Any other word gets 400. */
+const STATUSES: Readonly<Record<string, number>> = {
+  invalid_auth: 403,
+  missing_scope: 403,
+  restricted_action: 403,
+  not_in_channel: 403,
+  no_service: 404,
+  expired_url: 404,
+  channel_not_found: 404,
+  file_not_found: 404,
+  request_timeout: 408,
+  request_too_large: 413,
+  file_too_large: 413,
+  idempotency_key_reused: 422,
+};
+
+/** Everything is 200, unless the client should try again. */
+export async function webApi(exchange: Exchange, parts: SlackParts): Promise<void> {
+  try {
+    exchange.json(200, { ok: true, ...(await runMethod(exchange, parts)) });
+  } catch (cause) {
+    const { word, message, retryAfterS } = slackErrorOf(cause);
+    const status = retryAfterS === undefined ? 200 : word === "ratelimited" ? 429 : 503;
+    if (retryAfterS !== undefined) exchange.retryAfter(retryAfterS);
+    const response_metadata = message === "" ? undefined : { messages: [`[ERROR] ${message}`] };
+    exchange.json(status, { ok: false, error: word, response_metadata });
+  }
+}
+
+async function runMethod(exchange: Exchange, parts: SlackParts): Promise<Fields> {
+  const { method: name = "" } = exchange.params;
+  const method = METHODS.get(name);
+  if (name === "api.test") return {};
+  if (method === undefined) throw new SlackError("unknown_method");
+  const args = await argumentsOf(exchange, "invalid_arguments");
+  const token = bearerOf(exchange.request) || textOf(args.token).trim();
+  if (token === "") throw new SlackError("not_authed");
+  const kind = token.startsWith("xapp-") ? APP : API;
+  const bot = await botWith(token, kind, exchange, parts);
+  if (kind !== (name === OPEN_CONNECTION ? APP : API) && name !== "auth.test") {
+    throw new SlackError("not_allowed_token_type");
+  }
+  return await method({ ...bot, args, idempotencyKey: keyOf(exchange) });
+}
+
+export function webhook(exchange: Exchange, parts: SlackParts): Promise<void> {
+  const post = async () => {
+    const bot = await botWith(exchange.params.secret ?? "", WEBHOOK, exchange, parts);
+    const args = await argumentsOf(exchange, "invalid_payload");
+    if (Object.values(args).every((value) => value === "")) throw new SlackError("invalid_payload");
+    // Reading a slow body must not use up the time for the post.
+    const caller = { ...callerOf(exchange, bot.bots), identity: bot.caller.identity };
+    const call = { ...bot, caller, args, idempotencyKey: keyOf(exchange) };
+    const roomId = (await findOwnRoom(call, args.channel)) ?? caller.identity.bot?.roomId ?? 0;
+    await postSource(call, { roomId }, sourceOf(args));
+  };
+  return inWords(exchange, saying({ UNAUTHENTICATED: "no_service" }, post()));
+}
+
+export function response(exchange: Exchange, parts: SlackParts): Promise<void> {
+  const answer = async () => {
+    const args = await argumentsOf(exchange, "invalid_payload");
+    const { ticket, bot } = await holderOf("responses", exchange, parts);
+    await respond({ ...bot, args, idempotencyKey: keyOf(exchange) }, ticket);
+  };
+  return inWords(exchange, answer());
+}
+
+export function upload(exchange: Exchange, parts: SlackParts): Promise<void> {
+  const take = async () => {
+    const { ticket, bot } = await holderOf("uploads", exchange, parts);
+    await takeUpload(exchange, bot, ticket.fileId, ticket.name);
+  };
+  return inWords(exchange, take());
+}
+
+export function download(exchange: Exchange, parts: SlackParts): Promise<void> {
+  const give = async () => {
+    const { id = "" } = exchange.params;
+    const bot = await botWith(bearerOf(exchange.request), API, exchange, parts);
+    await giveFile(exchange, bot, /^\d{1,15}$/.test(id) ? Number(id) : 0);
+  };
+  return inWords(exchange, give());
+}
+
+export async function socket(opened: WebSocket, request: IncomingMessage, parts: SlackParts) {
+  try {
+    const bots = gatewayOf(parts);
+    const [ticket = ""] = /[^/?]*(?=\?|$)/.exec(request.url ?? "") ?? [];
+    const deadlineMs = bots.clock.monotonicMs() + PATIENCE_MS;
+    await serveApp(opened, bots, ticket, { identity: undefined, remote: "", deadlineMs });
+  } catch (cause) {
+    opened.close(POLICY_VIOLATION, slackErrorOf(cause).word);
+  }
+}
+
+/** Alertmanager retries a 503 but no 429, so these routes shed load with 503. */
+async function inWords(exchange: Exchange, work: Promise<void>): Promise<void> {
+  const say = (status: number, word: string) => exchange.text(status, "text/plain", word);
+  try {
+    await work;
+    say(200, "ok");
+  } catch (cause) {
+    const { word, retryAfterS } = slackErrorOf(cause);
+    if (exchange.response.headersSent) exchange.response.destroy();
+    else if (retryAfterS === undefined) say(STATUSES[word] ?? 400, word);
+    else {
+      exchange.retryAfter(retryAfterS);
+      say(503, word);
+    }
+  }
+}
+
+function gatewayOf({ services }: SlackParts): BotGateway {
+  const bots = services()?.chat.bots;
+  if (bots !== undefined) return bots;
+  throw new SlackError("service_unavailable", "This node has not joined its cluster yet.", 1);
+}
+
+function callerOf(exchange: Exchange, { clock }: BotGateway): Caller {
+  const deadlineMs = clock.monotonicMs() + PATIENCE_MS;
+  return { identity: undefined, remote: exchange.caller, deadlineMs, signal: exchange.signal };
+}
+
+async function botWith(token: string, kind: BotTokenKind, exchange: Exchange, parts: SlackParts) {
+  const bots = gatewayOf(parts);
+  const caller = callerOf(exchange, bots);
+  const identity = await bots.identify(token, kind, caller);
+  return botOf(bots, { ...caller, identity }, exchange, parts);
+}
+
+async function holderOf<Use extends "uploads" | "responses">(
+  use: Use,
+  exchange: Exchange,
+  parts: SlackParts,
+) {
+  const bots = gatewayOf(parts);
+  const given = exchange.params.ticket ?? "";
+  const { ticket, caller } = await redeem(bots, use, given, callerOf(exchange, bots));
+  return { ticket, bot: botOf(bots, caller, exchange, parts) };
+}
+
+function botOf(bots: BotGateway, caller: Bot["caller"], { request }: Exchange, parts: SlackParts) {
+  return { bots, caller, origin: parts.origins.originFor(request.headers) };
+}
+
+function keyOf({ request }: Exchange): string {
+  return String(request.headers["idempotency-key"] ?? "");
+}

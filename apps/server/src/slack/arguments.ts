@@ -1,0 +1,96 @@
+// A request's arguments, in every way that Slack's clients send them. Few of them name the right
+// content type, so the body's first character decides.
+import type { Exchange } from "../http/exchange.ts";
+import { SlackError } from "./errors.ts";
+import { type Fields, isFields } from "./values.ts";
+
+/** Slack's deepest blocks have ten levels. Code that walks a value would overflow the stack. */
+const DEPTH_MAX = 32;
+const PARAMETERS_MAX = 200;
+/** A form has these as JSON, and so do some JSON bodies. */
+const NESTED = ["blocks", "attachments", "files", "metadata"];
+
+/** `word` is the error for a body that can't be read. */
+export async function argumentsOf(exchange: Exchange, word: string): Promise<Fields> {
+  const { url = "", headers } = exchange.request;
+  const query = url.includes("?") ? formOf(url.slice(url.indexOf("?") + 1)) : {};
+  const body = await fieldsIn(await exchange.body(), headers["content-type"] ?? "", word);
+  return withNested({ ...query, ...body }, word);
+}
+
+/** What an app has answered to a command: JSON, or the text itself. */
+export function answerOf(body: Buffer): Fields {
+  const text = decode(body).trim();
+  try {
+    return text.startsWith("{") ? withNested(objectIn(text, ""), "") : { text };
+  } catch {
+    return { text };
+  }
+}
+
+/** Throws `word` unless it is an object of bounded depth. */
+export function objectIn(text: string, word: string): Fields {
+  const value = parse(text, word);
+  if (isFields(value)) return value;
+  throw new SlackError(word, "The JSON must be an object.");
+}
+
+async function fieldsIn(body: Buffer, type: string, word: string): Promise<Fields> {
+  const text = decode(body).trimStart();
+  if (text.startsWith("{") || text.startsWith("[")) return objectIn(text, word);
+  const isMultipart = type.startsWith("multipart/form-data");
+  const form = isMultipart ? Object.fromEntries(await partsIn(body, type, word)) : formOf(text);
+  if (typeof form.payload !== "string") return form;
+  // `curl -d payload=…` encodes nothing, so a `&`, `+` or `%` in it means itself.
+  return objectIn(text.startsWith("payload={") ? text.slice(8) : form.payload, word);
+}
+
+export function partsIn(body: Buffer, type: string, word: string): Promise<FormData> {
+  const parsed = new Response(body, { headers: { "content-type": type } }).formData();
+  return parsed.catch(() => {
+    throw new SlackError(word, "The multipart body is malformed.");
+  });
+}
+
+function formOf(text: string): Fields {
+  return Object.fromEntries(new URLSearchParams(text.split("&", PARAMETERS_MAX).join("&")));
+}
+
+/** Windows PowerShell sends Windows-1252 unless it is told otherwise. */
+function decode(body: Buffer): string {
+  try {
+    return new TextDecoder("utf-8", { fatal: true }).decode(body);
+  } catch {
+    return new TextDecoder("windows-1252").decode(body);
+  }
+}
+
+function withNested(fields: Fields, word: string): Fields {
+  const nested = NESTED.flatMap((name) => {
+    const value = fields[name];
+    return typeof value === "string" && value.trim() !== "" ? [[name, parse(value, word)]] : [];
+  });
+  return { ...fields, ...Object.fromEntries(nested) };
+}
+
+/** Shell scripts put line breaks and tabs into strings as they are, and Slack takes that. */
+function parse(text: string, word: string): unknown {
+  let [depth, isInString, escaped, from] = [0, false, "", 0];
+  for (let at = 0; at < text.length; at += 1) {
+    const character = text.charAt(at);
+    if (character === '"') isInString = !isInString;
+    else if (!isInString)
+      depth += Number("{[".includes(character)) - Number("}]".includes(character));
+    else if (character === "\\") at += 1;
+    else if (character < " ") {
+      escaped += text.slice(from, at) + JSON.stringify(character).slice(1, -1);
+      from = at + 1;
+    }
+    if (depth > DEPTH_MAX) throw new SlackError(word, `The JSON is over ${DEPTH_MAX} levels deep.`);
+  }
+  try {
+    return JSON.parse(escaped + text.slice(from));
+  } catch {
+    throw new SlackError(word, "The JSON is malformed.");
+  }
+}

@@ -1,0 +1,111 @@
+// One request of a bot, and the lookups that many methods share.
+import { type Post, postsById, roomForBot } from "@parley/chat/features/post-reads";
+import type { BotCaller, BotGateway } from "@parley/chat/service/bot-gateway";
+import { cleanUsername, foldName } from "@parley/chat/text";
+import { LIMITS, type Room, RoomVisibility } from "@parley/protocol";
+import { type Content, contentOf, type Source } from "./content/content.ts";
+import { SlackError } from "./errors.ts";
+import { channelIdOf, numberOf, parseTs, tsOf } from "./ids.ts";
+import { type Fields, textOf } from "./values.ts";
+
+/** Of the rooms that one message names, so many show their present name. */
+const NAMED_ROOMS_MAX = 10;
+const ROOM_REFERENCE = /(?<=<#|"channel_id":")[CG]0[\dA-Z]{7,10}/g;
+
+/** A bot, and how its requests reach the chat. */
+export interface Bot {
+  readonly bots: BotGateway;
+  readonly caller: BotCaller;
+  /** Where it reaches the cluster, such as `https://chat.example.org`. */
+  readonly origin: string;
+}
+
+export interface Call extends Bot {
+  readonly args: Fields;
+  /** The header of that name, or empty. */
+  readonly idempotencyKey?: string;
+}
+
+/** Returns the answer's fields, without `ok`. */
+export type Method = (call: Call) => Promise<Fields>;
+
+/** By Slack's id, or by username. A deleted account has only its id. */
+export function personOf({ bots: { accessCache } }: Bot, idOrName: string) {
+  const accountId = numberOf("UWB", idOrName);
+  if (accountId !== undefined) return accessCache.account(accountId);
+  if (idOrName.length > LIMITS.usernameBytesMax) return undefined;
+  return accessCache.accountByKey(foldName(cleanUsername(idOrName)));
+}
+
+export function requiredPerson(bot: Bot, given: unknown) {
+  const person = personOf(bot, textOf(given).trim());
+  if (person === undefined || person.deleted) throw new SlackError("user_not_found");
+  return person;
+}
+
+/** By id, `#name` or `name`: one of the bot's rooms, or a public one. */
+export async function findRoom({ bots, caller }: Bot, given: unknown): Promise<Room | undefined> {
+  const channel = textOf(given).trim();
+  if (channel === "" || channel.length > LIMITS.roomNameBytesMax) return undefined;
+  const question = { roomId: numberOf("CDG", channel) ?? 0, name: channel.replace(/^#/, "") };
+  return await bots.ask(roomForBot, question, caller);
+}
+
+/** The id of a room that the bot is in, or undefined. */
+export async function findOwnRoom(bot: Bot, given: unknown): Promise<number | undefined> {
+  const { bots, caller } = bot;
+  const channel = textOf(given).trim();
+  const roomId = numberOf("CDG", channel) ?? (await findRoom(bot, channel))?.id ?? 0;
+  return bots.accessCache.isMember(roomId, caller.identity.accountId) ? roomId : undefined;
+}
+
+/** The room of the argument `channel`. A node that doesn't know it catches up before it says so. */
+export async function ownRoom(bot: Bot, given: unknown): Promise<number> {
+  const known = await findOwnRoom(bot, given);
+  if (known !== undefined) return known;
+  await bot.bots.becomeCurrent(bot.caller);
+  const room = await findRoom(bot, given);
+  if (room?.role) return room.id;
+  const isPublic = room?.visibility === RoomVisibility.ROOM_VISIBILITY_PUBLIC;
+  throw new SlackError(isPublic ? "not_in_channel" : "channel_not_found");
+}
+
+export function channelOf({ bots }: Bot, roomId: number): string {
+  return channelIdOf(bots.accessCache, roomId);
+}
+
+/** The message with this `ts`, even if it is deleted. */
+export async function findPost(
+  bot: Bot,
+  roomId: number,
+  given: unknown,
+): Promise<Post | undefined> {
+  const { bots, caller } = bot;
+  const ts = parseTs(textOf(given), bots.accessCache.appliedIndex);
+  if (ts === undefined) return undefined;
+  const posts = await bots.ask(postsById, { roomId, ids: ts.ids }, caller);
+  return posts.find(({ message }) => tsOf(message) === ts.text);
+}
+
+/** The node must be current. */
+export async function livePost(bot: Bot, roomId: number, given: unknown, word: string) {
+  const post = await findPost(bot, roomId, given);
+  if (post === undefined || post.message.deleted) throw new SlackError(word);
+  return post;
+}
+
+/** Converts it, with the names that the bot may know. `args` say how its text is read. */
+export async function contentFor(bot: Bot, source: Source, args: Fields): Promise<Content> {
+  const rooms = new Map<string, Room | undefined>();
+  for (const [id] of JSON.stringify(source).matchAll(ROOM_REFERENCE)) {
+    if (rooms.size === NAMED_ROOMS_MAX) break;
+    if (!rooms.has(id)) rooms.set(id, await findRoom(bot, id));
+  }
+  return contentOf(source, args, {
+    room: (id) => rooms.get(id),
+    person(idOrName) {
+      const person = personOf(bot, idOrName);
+      return person?.deleted ? undefined : person;
+    },
+  });
+}

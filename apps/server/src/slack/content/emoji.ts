@@ -1,0 +1,41 @@
+// Emoji by Slack's names, and by GitHub's, which some senders use.
+
+type Shortcodes = Readonly<Record<string, string | readonly string[]>>;
+
+const { default: SLACK } = await import("emojibase-data/en/shortcodes/iamcal.json", {
+  with: { type: "json" },
+});
+const { default: GITHUB } = await import("emojibase-data/en/shortcodes/github.json", {
+  with: { type: "json" },
+});
+
+const AS_PICTURE = /\ufe0f/g;
+const TONE = /\p{EMod}/u;
+const BY_NAME = new Map<string, string>();
+/** By the emoji without its variation selectors. */
+const NAMES = new Map<string, string>();
+
+for (const [hexcode, codes] of [GITHUB, SLACK].flatMap((one) =>
+  Object.entries(one as Shortcodes),
+)) {
+  const bare = String.fromCodePoint(...hexcode.split("-").map((one) => Number.parseInt(one, 16)));
+  const emoji = /^\P{EPres}$/u.test(bare) ? `${bare}\ufe0f` : bare;
+  const names = [codes].flat();
+  for (const name of names) BY_NAME.set(name, emoji);
+  NAMES.set(emoji.replace(AS_PICTURE, ""), names[0] ?? "");
+}
+
+/** Such as `tada`, or `+1::skin-tone-4`. */
+export function emojiNamed(name: string): string | undefined {
+  const [base = "", tone = ""] = name.toLowerCase().split("::");
+  const [emoji, modifier] = [BY_NAME.get(base), BY_NAME.get(tone)];
+  if (modifier === undefined) return emoji;
+  return emoji?.replace(/^(\p{EBase})\ufe0f?/u, `$1${modifier}`);
+}
+
+/** An emoji that has no name stands for itself. */
+export function nameOfEmoji(emoji: string): string {
+  const name = NAMES.get(emoji.replace(AS_PICTURE, "").replace(TONE, ""));
+  const tone = NAMES.get(TONE.exec(emoji)?.[0] ?? "");
+  return name === undefined ? emoji : tone === undefined ? name : `${name}::${tone}`;
+}

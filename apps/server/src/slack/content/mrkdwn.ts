@@ -1,0 +1,188 @@
+// Slack's markup. Many senders escape nothing, so whatever is not clearly markup stays as it was
+// typed. It runs on outside input, and takes linear time (P11).
+import { type CardPart, CardPartKind, type CardSpan } from "@parley/protocol";
+import { type Draft, partOf, type Style, span, timeSpan, urlOf } from "./draft.ts";
+import { emojiNamed } from "./emoji.ts";
+
+const {
+  CARD_PART_KIND_TEXT: TEXT,
+  CARD_PART_KIND_QUOTE: QUOTE,
+  CARD_PART_KIND_CODE: CODE,
+} = CardPartKind;
+
+const FENCE = "```";
+const QUOTED = /^(?:>|&gt;) ?/;
+const QUOTES_THE_REST = /^(?:>|&gt;){3} ?/;
+const WORD = /[\p{L}\p{M}\p{N}]/u;
+const EVERYBODY = ["here", "channel", "everyone"];
+const ESCAPED: Readonly<Record<string, string>> = { "&amp;": "&", "&lt;": "<", "&gt;": ">" };
+/** Doubled stars are Markdown's, which Grafana sends. `__` is missing on purpose: `__init__`. */
+const STYLES: Readonly<Record<string, "bold" | "italic" | "struck">> = {
+  "*": "bold",
+  "**": "bold",
+  _: "italic",
+  "~": "struck",
+};
+
+const TOKEN = new RegExp(
+  [
+    /`(?<code>[^`\n]+)`/u,
+    /<(?<bracketed>[^<>\n]+)>/u,
+    /(?<![\p{L}\p{N}])(?<address>https?:\/\/(?:(?!&[lg]t;)[^\s<>`"])+)/u,
+    /(?<![\p{L}\p{N}]):(?<emoji>[\w+-]{1,64}(?:::skin-tone-\d)?):/u,
+    /(?<![\p{L}\p{N}])@(?<name>[\p{L}\p{N}](?:[\p{L}\p{M}\p{N}._-]{0,62}[\p{L}\p{M}\p{N}])?)/u,
+    /(?<marks>\*+|_+|~+)/u,
+    /\n/u,
+  ]
+    .map(({ source }) => source)
+    .join("|"),
+  "gu",
+);
+
+/**
+ * How much of the markup counts. A title has brackets and addresses, but no marks or code. A link's
+ * label has those, but no further links. A plain text has only emoji.
+ */
+export type Markup = "all" | "title" | "label" | "plain";
+
+/** A span, or marks that may turn out to begin or end a style. */
+type Token = CardSpan | { readonly marks: string; isPaired: boolean };
+
+export function partsOfMrkdwn(draft: Draft, text: string): CardPart[] {
+  const pieces = text.split(FENCE);
+  // The last fence of an odd number is closed by nothing, unless the text was cut.
+  if (pieces.length % 2 === 0 && !draft.isCut) pieces.push(pieces.splice(-2).join(FENCE));
+  return pieces.flatMap((piece, at) =>
+    at % 2 === 1 ? partOf(CODE, [span(unescaped(piece))]) : proseOf(draft, piece),
+  );
+}
+
+function proseOf(draft: Draft, text: string): CardPart[] {
+  const runs: { isQuote: boolean; lines: string[] }[] = [];
+  let isAllQuoted = false;
+  for (const line of text.split("\n")) {
+    const mark = isAllQuoted ? null : (QUOTES_THE_REST.exec(line) ?? QUOTED.exec(line));
+    isAllQuoted ||= QUOTES_THE_REST.test(line);
+    const isQuote = isAllQuoted || mark !== null;
+    if (runs.at(-1)?.isQuote !== isQuote) runs.push({ isQuote, lines: [] });
+    runs.at(-1)?.lines.push(line.slice(mark?.[0].length));
+  }
+  return runs.flatMap(({ isQuote, lines }) =>
+    partOf(isQuote ? QUOTE : TEXT, spansOfMrkdwn(draft, lines.join("\n"))),
+  );
+}
+
+/** For a place that has no blocks, such as a field. There a code block becomes code in the line. */
+export function lineOfMrkdwn(draft: Draft, text: string): CardSpan[] {
+  return partsOfMrkdwn(draft, text).flatMap(({ kind, spans }, at) => [
+    span(at === 0 ? "" : "\n"),
+    ...spans.map((one) => ({ ...one, code: one.code || kind === CODE })),
+  ]);
+}
+
+export function spansOfMrkdwn(draft: Draft, text: string, markup: Markup = "all"): CardSpan[] {
+  const tokens: Token[] = [];
+  /** By their marks. Those of an earlier line stay unpaired. */
+  const openers = new Map<string, { isPaired: boolean }>();
+  let end = 0;
+  for (const match of text.matchAll(TOKEN)) {
+    const { 0: source, index, groups = {} } = match;
+    tokens.push(span(unescaped(text.slice(end, index))));
+    end = index + source.length;
+    if (source === "\n") openers.clear();
+    const isMarked = markup === "all" || markup === "label";
+    if (groups.marks === undefined || !isMarked || !(source in STYLES)) {
+      tokens.push(...atomOf(draft, source, groups, markup, openers));
+      continue;
+    }
+    const [before, after] = [text.charAt(index - 1), text.charAt(end)];
+    const token = { marks: source, isPaired: false };
+    const opener = openers.get(source);
+    if (opener !== undefined && /\S/.test(before) && !WORD.test(after)) {
+      opener.isPaired = token.isPaired = true;
+      openers.delete(source);
+    } else if (/\S/.test(after) && !WORD.test(before)) openers.set(source, token);
+    tokens.push(token);
+  }
+  tokens.push(span(unescaped(text.slice(end))));
+  return styled(tokens);
+}
+
+function styled(tokens: readonly Token[]): CardSpan[] {
+  const on = { bold: false, italic: false, struck: false };
+  return tokens.flatMap((token) => {
+    if (!("marks" in token)) {
+      const { bold, italic, struck } = token;
+      const style = { bold: bold || on.bold, italic: italic || on.italic };
+      return { ...token, ...style, struck: struck || on.struck };
+    }
+    const style = STYLES[token.marks];
+    if (!token.isPaired || style === undefined) return span(token.marks, on);
+    on[style] = !on[style];
+    return [];
+  });
+}
+
+function atomOf(
+  draft: Draft,
+  source: string,
+  { code, bracketed, address, emoji, name }: Partial<Record<string, string>>,
+  markup: Markup,
+  openers: Map<string, { isPaired: boolean }>,
+): Token[] {
+  const asTyped = [span(unescaped(source))];
+  if (emoji !== undefined) return [span(emojiNamed(emoji) ?? source)];
+  if (markup === "plain") return asTyped;
+  if (code !== undefined) return markup === "title" ? asTyped : [span(unescaped(code), CODED)];
+  if (markup === "label") return asTyped;
+  if (bracketed !== undefined) return referenceOf(draft, bracketed) ?? asTyped;
+  if (address !== undefined) return addressOf(unescaped(address), openers);
+  if (name === undefined || !draft.linksNames) return asTyped;
+  return [EVERYBODY.includes(name) ? draft.mentionAll(name) : draft.mention(name)];
+}
+
+const CODED: Style = { code: true };
+
+/** What stands between angle brackets. Undefined if it is nothing that Slack knows. */
+function referenceOf(draft: Draft, inside: string): CardSpan[] | undefined {
+  const bar = inside.indexOf("|");
+  const target = unescaped(bar < 0 ? inside : inside.slice(0, bar));
+  const labelled = bar < 0 ? "" : inside.slice(bar + 1);
+  const [label, rest] = [unescaped(labelled), target.slice(1)];
+  if (/^@[\p{L}\p{M}\p{N}._-]+$/u.test(target)) return [draft.mention(rest, label || rest)];
+  if (/^#[A-Z\d]{9,}$/.test(target)) return [draft.room(rest, label)];
+  if (target.startsWith("!")) {
+    const [word = "", seconds, , link] = rest.split("^");
+    if (EVERYBODY.includes(word)) return [draft.mentionAll(word)];
+    if (word === "subteam") return [span(`@${label.replace(/^@/, "") || "group"}`)];
+    return word === "date" ? [{ ...timeSpan(seconds, label), url: urlOf(link) }] : undefined;
+  }
+  const url = urlOf(target);
+  if (url === "") return undefined;
+  if (label.trim() === "") return [span(target.replace(/^mailto:/, ""), { url })];
+  return spansOfMrkdwn(draft, labelled, "label").map((one) => ({ ...one, url }));
+}
+
+/** A bare address, without what belongs to the sentence or ends a style around it. */
+function addressOf(source: string, openers: Map<string, { isPaired: boolean }>): Token[] {
+  const after: Token[] = [];
+  let unopened = source.split(")").length - source.split("(").length;
+  let end = source.length;
+  for (; ; end -= 1) {
+    const last = source.charAt(end - 1);
+    const opener = openers.get(last);
+    if (opener !== undefined) {
+      opener.isPaired = true;
+      openers.delete(last);
+      after.push({ marks: last, isPaired: true });
+    } else if (".,:;!?'".includes(last) || (last === ")" && unopened-- > 0)) after.push(span(last));
+    else break;
+  }
+  const address = source.slice(0, end);
+  return [span(address, { url: urlOf(address) }), ...after.reverse()];
+}
+
+/** These three are Slack's only escapes. */
+export function unescaped(text: string): string {
+  return text.includes("&") ? text.replace(/&(?:amp|lt|gt);/g, (it) => ESCAPED[it] ?? it) : text;
+}

@@ -1,0 +1,80 @@
+// Carries events, commands and clicks to an app's request URL, signed as Slack signs them.
+import { createHmac, randomUUID } from "node:crypto";
+import type { CachedBot } from "@parley/chat/features/bot-store";
+import type { Reporter } from "@parley/jobs/job";
+import { reasonOf } from "@parley/platform/errors";
+import { LIMITS } from "@parley/protocol";
+import type { Allowance } from "../outgoing/addresses.ts";
+import { HttpClient, isTimeout } from "../outgoing/client.ts";
+import { answerOf } from "./arguments.ts";
+import type { Carrier, Kind } from "./receiver.ts";
+import type { Fields } from "./values.ts";
+
+const FORM = "application/x-www-form-urlencoded";
+const ANSWER_BYTES_MAX = 256 * 1024;
+
+type Address = Pick<CachedBot, "requestUrl" | "signingSecret">;
+
+export class HttpCarrier implements Omit<Carrier, "end"> {
+  readonly #address: Address;
+  readonly #client: HttpClient;
+  readonly #reporter: Reporter;
+  #isVerified = false;
+
+  /** The reporter's warnings never hold the URL, which may have a secret in it. */
+  constructor(address: Address, allowance: Allowance, reporter: Reporter) {
+    this.#address = address;
+    this.#reporter = reporter;
+    const bounds = { timeoutMs: LIMITS.appAnswerMsMax, bodyBytesMax: ANSWER_BYTES_MAX };
+    this.#client = new HttpClient({ chosenBy: allowance, ...bounds });
+  }
+
+  async carry(kind: Kind, payload: Fields, retries: number): Promise<Fields> {
+    try {
+      const answer = await this.#send(kind, payload, retries);
+      this.#reporter.count("delivered");
+      return answer;
+    } catch (cause) {
+      this.#reporter.count("failed");
+      this.#reporter.warn(isTimeout(cause) ? "it did not answer in time" : reasonOf(cause));
+      throw cause;
+    }
+  }
+
+  async #send(kind: Kind, payload: Fields, retries: number): Promise<Fields> {
+    if (kind !== "events_api") {
+      const fields = kind === "interactive" ? { payload: JSON.stringify(payload) } : payload;
+      return await this.#post(FORM, String(new URLSearchParams(fields as Record<string, string>)));
+    }
+    if (!this.#isVerified) await this.#verify();
+    const retry = { "x-slack-retry-num": String(retries), "x-slack-retry-reason": "http_error" };
+    return await this.#post("application/json", JSON.stringify(payload), retries > 0 ? retry : {});
+  }
+
+  /** No event goes to an address that doesn't expect any. */
+  async #verify(): Promise<void> {
+    const challenge = randomUUID();
+    const asked = JSON.stringify({ type: "url_verification", challenge });
+    const answer = await this.#post("application/json", asked);
+    this.#isVerified = String(answer.challenge ?? answer.text).includes(challenge);
+    if (!this.#isVerified) throw new Error("it did not repeat the challenge of url_verification");
+  }
+
+  /** Each try is signed afresh, since an old signature is refused. */
+  async #post(type: string, body: string, more: Record<string, string> = {}): Promise<Fields> {
+    const { requestUrl, signingSecret } = this.#address;
+    const seconds = String(Math.floor(Date.now() / 1_000));
+    const signature = createHmac("sha256", signingSecret).update(`v0:${seconds}:${body}`);
+    const headers = {
+      "content-type": type,
+      "x-slack-request-timestamp": seconds,
+      "x-slack-signature": `v0=${signature.digest("hex")}`,
+      ...more,
+    };
+    const url = URL.parse(requestUrl);
+    if (url === null) throw new Error("its request URL is malformed");
+    const answer = await this.#client.request(url, { method: "POST", headers, body });
+    if (answer.status >= 200 && answer.status < 300) return answerOf(answer.body);
+    throw new Error(`it answered with the status ${answer.status}`);
+  }
+}

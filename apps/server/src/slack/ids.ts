@@ -1,0 +1,68 @@
+// Parley's numbers in the shapes that Slack's clients test for. None of it needs any state.
+import type { AccessCache } from "@parley/chat";
+import type { Stamp } from "@parley/chat/features/post-reads";
+import { RoomVisibility } from "@parley/protocol";
+
+/** Users, bots, apps, channels, direct rooms, files and teams. */
+type Letter = "U" | "B" | "A" | "C" | "D" | "F" | "T";
+
+const ID_DIGITS = 7;
+const TS_IDS = 1_000_000;
+/** A timestamp is looked up among the newest billion revisions (P11). */
+const TS_CANDIDATES_MAX = 1_000;
+
+export const TEAM_ID = idOf("T", 1);
+
+export function idOf(letter: Letter, number: number): string {
+  return `${letter}0${number.toString(36).toUpperCase().padStart(ID_DIGITS, "0")}`;
+}
+
+/** Undefined unless it is an id that begins with one of the letters. */
+export function numberOf(letters: string, id: string): number | undefined {
+  const isOurs = /^[A-Z]0[\dA-Z]{7,10}$/.test(id) && letters.includes(id.charAt(0));
+  return isOurs ? Number.parseInt(id.slice(1), 36) : undefined;
+}
+
+/** As events name it. */
+export function channelTypeOf(accessCache: AccessCache, roomId: number) {
+  const visibility = accessCache.room(roomId)?.visibility;
+  if (visibility === RoomVisibility.ROOM_VISIBILITY_PUBLIC) return "channel";
+  if (visibility !== RoomVisibility.ROOM_VISIBILITY_DIRECT) return "group";
+  return accessCache.memberCount(roomId) > 2 ? "mpim" : "im";
+}
+
+/** A private room has a C too, since its visibility can change. */
+export function channelIdOf(accessCache: AccessCache, roomId: number): string {
+  return idOf(channelTypeOf(accessCache, roomId) === "im" ? "D" : "C", roomId);
+}
+
+/**
+ * A `ts` is a message's id, its sort key and its time at once: the second in which it was sent,
+ * then the last six digits of its id. That survives being read as a float.
+ */
+export function tsOf({ id, sentAtMs }: Stamp): string {
+  return `${Math.floor(sentAtMs / 1_000)}.${String(id % TS_IDS).padStart(6, "0")}`;
+}
+
+export interface Ts {
+  /** As `tsOf` would write it. */
+  readonly text: string;
+  /** What it says if it names no message. */
+  readonly atMs: number;
+  /** The ids that it may name. */
+  readonly ids: readonly number[];
+}
+
+/** A float has lost its last zeros, and a time may have more digits or none. */
+export function parseTs(given: string, newestId: number): Ts | undefined {
+  const [, seconds, digits = ""] = /^(\d{1,12})(?:\.(\d*))?$/.exec(given.trim()) ?? [];
+  if (seconds === undefined) return undefined;
+  const fraction = digits.slice(0, 6).padEnd(6, "0");
+  const count = Math.floor((newestId - Number(fraction)) / TS_IDS) + 1;
+  const ids = Array.from(
+    { length: Math.min(count, TS_CANDIDATES_MAX) },
+    (_, back) => Number(fraction) + (count - 1 - back) * TS_IDS,
+  );
+  const atMs = Number(seconds) * 1_000 + Number(fraction.slice(0, 3));
+  return { text: `${Number(seconds)}.${fraction}`, atMs, ids };
+}

@@ -1,0 +1,70 @@
+// The leader keeps a link for each app that has a request URL. The link does the rest, as it does
+// for a socket. Slack's shapes are loaded only once there is such an app.
+import { CACHED_BOTS, type CachedBot } from "@parley/chat/features/bot-store";
+import type { AppLink } from "@parley/chat/service/app-link";
+import { RareWarnings } from "@parley/cluster";
+import type { Turn } from "@parley/jobs/job";
+import type { ChatJobHost, JobFactory } from "@parley/node/job-host";
+import type { Allowance } from "../outgoing/addresses.ts";
+
+/** Lower than that of any socket, so an app that has both gets its events over the socket. */
+const SINCE = 0;
+const TURN_LOOK_MS = 60_000;
+
+interface Options {
+  readonly networks: Allowance["networks"];
+  /** Where apps reach this node. */
+  readonly origin: () => string;
+}
+
+export function appsJob(options: Options): JobFactory {
+  return (host) => ({
+    kind: "leader",
+    name: "apps",
+    plural: "events for apps",
+    results: ["delivered", "failed"],
+    hasWork: () =>
+      [...CACHED_BOTS.in(host.accessCache).values()].some((bot) => bot.requestUrl !== ""),
+    begin: (turn) => linksFor(turn, host, options),
+  });
+}
+
+async function linksFor(turn: Turn, host: ChatJobHost, { networks, origin }: Options) {
+  const { HttpCarrier } = await import("./http-carrier.ts");
+  const { receiverOf } = await import("./receiver.ts");
+  const { bots, accessCache } = host;
+  const warnings = new RareWarnings(host.logger, host.clock);
+  const links = new Map<number, { readonly bot: CachedBot; readonly link: AppLink }>();
+  const close = (botId: number) => {
+    links.get(botId)?.link.close();
+    links.delete(botId);
+  };
+  const open = (botId: number, bot: CachedBot) => {
+    const name = accessCache.account(botId)?.username;
+    const warn = (problem: string) =>
+      warnings.warn(`${botId}`, { event: "apps" }, `cannot reach the app of ${name}: ${problem}`);
+    const allowance = { networks, setting: "apps.allow_networks" };
+    const carrier = new HttpCarrier(bot, allowance, { count: (it) => turn.count(it), warn });
+    const receiver = receiverOf(bots, botId, origin(), {
+      carry: (kind, payload, retries) => carrier.carry(kind, payload, retries),
+      end: () => links.delete(botId),
+    });
+    links.set(botId, { bot, link: bots.link(bots.answering(botId), SINCE, receiver) });
+  };
+  void (async () => {
+    while (!turn.isOver) await turn.sleep(TURN_LOOK_MS);
+    for (const botId of [...links.keys()]) close(botId);
+  })();
+  return {
+    async step() {
+      if (turn.isOver) return;
+      const current = CACHED_BOTS.in(accessCache);
+      for (const [botId, { bot }] of links) if (current.get(botId) !== bot) close(botId);
+      for (const [botId, bot] of current) {
+        const isWanted = bot.requestUrl !== "" && !accessCache.account(botId)?.deactivated;
+        if (!isWanted) close(botId);
+        else if (!links.has(botId)) open(botId, bot);
+      }
+    },
+  };
+}

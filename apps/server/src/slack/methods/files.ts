@@ -1,0 +1,112 @@
+// Files. A client asks for an address, sends the bytes there, and then has them posted.
+import { createHash, randomInt } from "node:crypto";
+import { once } from "node:events";
+import { checkScope } from "@parley/chat/grants";
+import { validateFileName } from "@parley/chat/text";
+import { BotScope, LIMITS } from "@parley/protocol";
+import type { Exchange } from "../../http/exchange.ts";
+import { partsIn } from "../arguments.ts";
+import type { Bot, Method } from "../call.ts";
+import { sourceOf } from "../content/content.ts";
+import { SlackError } from "../errors.ts";
+import { idOf } from "../ids.ts";
+import { fileOf } from "../objects.ts";
+import { postSource } from "../posting.ts";
+import { urlWith } from "../tickets.ts";
+import { isAbsent, listOf, textOf } from "../values.ts";
+import { roomToPostIn } from "./chat.ts";
+
+/** Each is held in memory whole, since its hash must be known before its first chunk (P11). */
+const UPLOADS_MAX = 8;
+const STEP_MS = 10_000;
+let uploads = 0;
+
+export const FILE_METHODS: Readonly<Record<string, Method>> = {
+  async "files.getUploadURLExternal"(call) {
+    const { caller, args } = call;
+    checkScope(caller.identity, BotScope.BOT_SCOPE_FILES);
+    // Some clients send the file's whole path.
+    const name = validateFileName(textOf(args.filename).split(/[/\\]/).at(-1) ?? "");
+    const length = Number(textOf(args.length));
+    if (!(length > 0)) throw new SlackError("invalid_arguments", "Give the file's length.");
+    if (length > LIMITS.fileBytesMax) throw tooLarge();
+    const fileId = idOf("F", randomInt(2 ** 47));
+    return { file_id: fileId, upload_url: urlWith(call, "uploads", { fileId, name }) };
+  },
+
+  /** Without a channel, the files stay unsent, and nobody can see them. */
+  async "files.completeUploadExternal"(call) {
+    const { args } = call;
+    const fileIds = listOf(args.files).map(({ id }) => textOf(id));
+    if (fileIds.length === 0) throw new SlackError("invalid_arguments", "Name the files.");
+    const channel = args.channel_id ?? args.channels;
+    if (isAbsent(channel)) return { files: fileIds.map((id) => ({ id })) };
+    const roomId = await roomToPostIn(call, channel);
+    const source = { ...sourceOf({ text: args.initial_comment, blocks: args.blocks }), fileIds };
+    // A file can be posted once, so its id makes a retry harmless.
+    const keyed = { ...call, idempotencyKey: fileIds.join() };
+    const { message } = await postSource(keyed, { roomId, clientFileIds: fileIds }, source);
+    return {
+      files: message.attachments.map((file, at) => fileOf(call, message, file, fileIds[at])),
+    };
+  },
+};
+
+function tooLarge(): SlackError {
+  const mebibytes = LIMITS.fileBytesMax / 2 ** 20;
+  return new SlackError("file_too_large", `A file can be at most ${mebibytes} MiB.`);
+}
+
+/** Each step of a transfer has its own time. */
+function forNextStep({ bots, caller }: Bot) {
+  return { ...caller, deadlineMs: bots.clock.monotonicMs() + STEP_MS };
+}
+
+/** The bytes come as a form's file under any name, or as the body itself. */
+export async function takeUpload(exchange: Exchange, bot: Bot, fileId: string, name: string) {
+  if (uploads === UPLOADS_MAX) throw new SlackError("service_unavailable", "Too many uploads.", 1);
+  uploads += 1;
+  try {
+    const bytes = await bytesOf(await exchange.body(), exchange.request.headers["content-type"]);
+    if (bytes.length > LIMITS.fileBytesMax) throw tooLarge();
+    const sha256 = createHash("sha256").update(bytes).digest();
+    const file = { clientFileId: fileId, name, size: bytes.length, sha256 };
+    let offset = 0;
+    do {
+      const data = bytes.subarray(offset, offset + LIMITS.fileChunkBytesMax);
+      offset = (await bot.bots.call("upload", { ...file, offset, data }, forNextStep(bot)))
+        .received;
+    } while (offset < bytes.length);
+  } finally {
+    uploads -= 1;
+  }
+}
+
+async function bytesOf(body: Buffer, type = ""): Promise<Uint8Array> {
+  if (!type.startsWith("multipart/form-data")) return body;
+  const values = [...(await partsIn(body, type, "invalid_payload")).values()];
+  const file = values.find((value) => typeof value !== "string");
+  if (file === undefined) throw new SlackError("invalid_payload", "The form has no file.");
+  return await file.bytes();
+}
+
+/** As a download, so that a browser runs nothing of it. */
+export async function giveFile({ response }: Exchange, bot: Bot, fileId: number): Promise<void> {
+  await bot.bots.becomeCurrent(bot.caller);
+  for (let offset = 0; ; ) {
+    const { data, size } = await bot.bots.call("download", { fileId, offset }, forNextStep(bot));
+    if (offset === 0) {
+      response.writeHead(200, {
+        "content-type": "application/octet-stream",
+        "content-length": size,
+        "content-disposition": "attachment",
+        "cache-control": "no-store",
+        "x-content-type-options": "nosniff",
+      });
+    }
+    offset += data.length;
+    if (offset >= size) return void response.end(data);
+    if (!response.write(data))
+      await once(response, "drain", { signal: AbortSignal.timeout(STEP_MS) });
+  }
+}

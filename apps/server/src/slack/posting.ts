@@ -1,0 +1,76 @@
+// Stores a sender's message. Slack's senders give it no id, so this is where it gets one: from the
+// header `Idempotency-Key`, from an earlier try whose outcome is unknown, or a new one.
+import { createHash, randomUUID } from "node:crypto";
+import type { Post } from "@parley/chat/features/post-reads";
+import { dropOldest, ParleyError, type PostRequest } from "@parley/protocol";
+import { type Call, contentFor, findPost } from "./call.ts";
+import type { Source } from "./content/content.ts";
+import { SlackError, saying } from "./errors.ts";
+import { isAbsent } from "./values.ts";
+
+/** Node's client for Slack retries for so long. */
+const IN_DOUBT_MS_MAX = 30 * 60_000;
+const IN_DOUBT_MAX = 4_096;
+
+/**
+ * By the hash of its content, the id of a post that was refused but may have been stored. The next
+ * post with that content takes the id. The hash itself can't be one, since ids are remembered for
+ * ever, and tomorrow's equal alert would vanish.
+ */
+const inDoubt = new Map<string, { readonly id: string; readonly untilMs: number }>();
+
+/** `threadRootSeq` counts if the arguments have no `thread_ts`. */
+export async function postSource(
+  call: Call,
+  place: Pick<PostRequest, "roomId"> &
+    Partial<Pick<PostRequest, "threadRootSeq" | "clientFileIds">>,
+  source: Source,
+): Promise<Post> {
+  const { bots, caller, args } = call;
+  const content = await contentFor(call, source, args);
+  if (content.body === "" && !place.clientFileIds?.length) throw new SlackError("no_text");
+  const thread = await threadOf(call, place.roomId);
+  const request = { ...place, ...content, ...(thread && { threadRootSeq: thread.rootSeq }) };
+  const fingerprint = () =>
+    hashOf(caller.identity.accountId, request.roomId, request.threadRootSeq, request.source);
+  const clientMessageId = call.idempotencyKey
+    ? hashOf(caller.identity.sessionId, call.idempotencyKey)
+    : (takeDoubted(fingerprint, bots.clock.monotonicMs()) ?? randomUUID());
+  const doubt = () => {
+    const untilMs = bots.clock.monotonicMs() + IN_DOUBT_MS_MAX;
+    if (!call.idempotencyKey) inDoubt.set(fingerprint(), { id: clientMessageId, untilMs });
+    dropOldest(inDoubt, IN_DOUBT_MAX);
+  };
+  const posted = bots.call("post", { ...request, clientMessageId }, caller).catch((cause) => {
+    // Even if this try wrote nothing, the one before it may have.
+    if (cause instanceof ParleyError && (cause.retryAfterMs > 0 || caller.signal?.aborted)) doubt();
+    throw cause;
+  });
+  const { message } = await saying({ MESSAGE_NOT_FOUND: "thread_not_found" }, posted);
+  // The sender has hung up, and will take that for a failure.
+  if (caller.signal?.aborted) doubt();
+  return { message, source: request.source, root: thread?.root } as Post;
+}
+
+/** A reply to a reply goes to its root. */
+export async function threadOf(call: Call, roomId: number) {
+  const { thread_ts: ts } = call.args;
+  if (isAbsent(ts)) return undefined;
+  await call.bots.becomeCurrent(call.caller);
+  const post = await findPost(call, roomId, ts);
+  if (post === undefined) throw new SlackError("thread_not_found");
+  const { message, root = message } = post;
+  return { rootSeq: message.threadRootSeq || message.seq, root };
+}
+
+function takeDoubted(fingerprint: () => string, nowMs: number): string | undefined {
+  if (inDoubt.size === 0) return undefined;
+  const key = fingerprint();
+  const earlier = inDoubt.get(key);
+  inDoubt.delete(key);
+  return earlier !== undefined && nowMs < earlier.untilMs ? earlier.id : undefined;
+}
+
+function hashOf(...values: readonly unknown[]): string {
+  return createHash("sha256").update(JSON.stringify(values)).digest("base64url");
+}

@@ -1,0 +1,48 @@
+// An app's side of its link, in Slack's terms. A socket and HTTP differ only in how they carry it.
+import type { Identity } from "@parley/chat/asked-node";
+import type { AppReceiver } from "@parley/chat/service/app-link";
+import type { BotGateway } from "@parley/chat/service/bot-gateway";
+import { LIMITS, type ParleyError } from "@parley/protocol";
+import type { Bot } from "./call.ts";
+import { payloadOfInteraction, payloadsOfEvent } from "./payloads.ts";
+import { respond } from "./responses.ts";
+import type { Fields } from "./values.ts";
+
+export type Kind = "events_api" | "slash_commands" | "interactive";
+
+export interface Carrier {
+  /** Resolves with what the app has said in its acknowledgement. */
+  carry(kind: Kind, payload: Fields, retries: number, signal: AbortSignal): Promise<Fields>;
+  end(error: ParleyError): void;
+}
+
+export function receiverOf(
+  bots: BotGateway,
+  botId: number,
+  origin: string,
+  to: Carrier,
+): AppReceiver {
+  const identity: Identity = bots.answering(botId);
+  const bot = (): Bot => {
+    const deadlineMs = bots.clock.monotonicMs() + LIMITS.appAnswerMsMax;
+    return { bots, origin, caller: { identity, remote: "", deadlineMs } };
+  };
+  /** So that a mention's retry doesn't repeat the half that was acknowledged. */
+  let acknowledgedId: unknown;
+  return {
+    async event(event, retries, signal) {
+      const payloads = payloadsOfEvent(bot(), event);
+      const done = payloads.findIndex(({ event_id }) => event_id === acknowledgedId);
+      for (const payload of payloads.slice(done + 1)) {
+        await to.carry("events_api", payload, retries, signal);
+        acknowledgedId = payload.event_id;
+      }
+    },
+    async interaction(interaction, signal) {
+      const kind = interaction.command === "" ? "interactive" : "slash_commands";
+      const args = await to.carry(kind, await payloadOfInteraction(bot(), interaction), 0, signal);
+      if (kind === "slash_commands") await respond({ ...bot(), args }, interaction, true);
+    },
+    end: (error) => to.end(error),
+  };
+}

@@ -1,0 +1,35 @@
+// Senders are loose with types: numbers for texts, "1" for true, null for nothing. Each function
+// takes whatever came, and gives the nearest value of its type.
+
+export type Fields = Readonly<Record<string, unknown>>;
+
+/** C0 and C1, but for tab and line feed. An escape sequence that colours a log goes as a whole. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: it is there to find them
+const CONTROL = /\x1b\[[\d;]{0,32}m|[\0-\x08\x0b-\x1f\x7f-\x9f]/g;
+
+export function textOf(value: unknown): string {
+  if (typeof value === "number" || typeof value === "boolean") return String(value);
+  if (typeof value !== "string") return "";
+  return value.toWellFormed().replace(/\r\n?/g, "\n").replace(CONTROL, "");
+}
+
+export function isTrue(value: unknown): boolean {
+  return value === true || value === 1 || value === "true" || value === "True" || value === "1";
+}
+
+export function isAbsent(value: unknown): boolean {
+  return value === undefined || value === null || value === "";
+}
+
+export function isFields(value: unknown): value is Fields {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+export function fieldsOf(value: unknown): Fields {
+  return isFields(value) ? value : {};
+}
+
+/** The objects of a list. One that stands alone counts as a list. */
+export function listOf(value: unknown): Fields[] {
+  return (Array.isArray(value) ? value : [value]).filter(isFields);
+}
