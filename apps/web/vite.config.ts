@@ -167,7 +167,8 @@ export default defineConfig({
             { name: "texts", test: /\/(?:later-texts|problems)\.ts$/ },
             { name: "sign-in-page", test: /\/(?:sign-in-page|password-page|signed-out)\.tsx?$/ },
             // The late parts are all fetched after sign-in, so they are one chunk too.
-            { name: "parts", test: /\/web\/src\/.*(?:\.tsx|\/later\.ts)$/ },
+            // Few people manage bots, so those dialogs stay out of it.
+            { name: "parts", test: /\/web\/src\/(?!.*\/manage\/).*(?:\.tsx|\/later\.ts)$/ },
           ],
         },
         entryFileNames: ({ name }) =>

@@ -29,6 +29,9 @@ export interface DemoRoom {
   readonly readBy: readonly Person[];
 }
 
+/** A bot writes there. */
+export const ALERTS_ROOM = "alerts";
+
 export const DEMO_ROOMS: readonly DemoRoom[] = [
   {
     kind: "public",
@@ -170,5 +173,13 @@ export const DEMO_ROOMS: readonly DemoRoom[] = [
     members: ["ada", "cleo"],
     readBy: [],
     lines: [{ by: "cleo", text: "Could you stop by the bakery on your way? We're out of flour." }],
+  },
+  {
+    kind: "public",
+    name: ALERTS_ROOM,
+    topic: "Click the button, or type /weather",
+    members: ["ada", "ben", "cleo", "dara", "emil"],
+    readBy: [],
+    lines: [],
   },
 ];

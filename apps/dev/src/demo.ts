@@ -3,7 +3,8 @@
 import { ParleyClient, ParleyError, RoomVisibility } from "@parley/client";
 import { grpcTransport, type TlsOptions } from "@parley/client/grpc";
 import { openDirect } from "@parley/command/connect/lookups";
-import { DEMO_ROOMS, type DemoRoom, PEOPLE, type Person } from "./demo-content.ts";
+import type { DemoApp } from "./demo-alerts.ts";
+import { ALERTS_ROOM, DEMO_ROOMS, type DemoRoom, PEOPLE, type Person } from "./demo-content.ts";
 
 /** Shared and printed: the demo is only reachable from this machine. */
 export const DEMO_PASSWORD = "open sesame, please";
@@ -20,12 +21,14 @@ export function clientOf({ servers, tls }: DevCluster, token?: string): ParleyCl
 }
 
 /** Rejects with a ParleyError if, for example, real people have these usernames. */
-export async function fillDemo(cluster: DevCluster): Promise<void> {
+export async function fillDemo(cluster: DevCluster, app: DemoApp): Promise<void> {
   const people = Object.keys(PEOPLE) as Person[];
   const clients = Object.fromEntries(people.map((one) => [one, clientOf(cluster)])) as Clients;
   try {
     for (const person of people) await signIn(clients[person], person);
     for (const [at, room] of DEMO_ROOMS.entries()) await fillRoom(room, `demo-${at + 1}`, clients);
+    const alerts = await ensureRoom(clients.ada, { kind: "public", name: ALERTS_ROOM, topic: "" });
+    await app.start(clients.ada, alerts);
   } finally {
     await Promise.all(people.map((person) => clients[person].close()));
   }

@@ -21,6 +21,7 @@ import type { NodeCommand } from "./control-commands.ts";
 import type { Cut } from "./cut-off.ts";
 import { eraseData, prepareData, waitForOrphans } from "./data-folder.ts";
 import type { DevCluster } from "./demo.ts";
+import type { DemoApp } from "./demo-alerts.ts";
 import { PEOPLE } from "./demo-content.ts";
 import { type KeyActions, listenToKeys } from "./keys.ts";
 import { NodeProcess } from "./node-process.ts";
@@ -70,11 +71,11 @@ function stateOf({ pid, state, cut }: NodeProcess) {
   return { pid, state, cut_off: cut };
 }
 
-async function writeDemo(cluster: DevCluster): Promise<void> {
+async function writeDemo(cluster: DevCluster, app: DemoApp): Promise<void> {
   note("adding demo content …");
   try {
     const { DEMO_PASSWORD, fillDemo } = await import("./demo.ts");
-    await fillDemo(cluster);
+    await fillDemo(cluster, app);
     note(`sign in as ${Object.keys(PEOPLE).join(", ")} with "${DEMO_PASSWORD}"`);
   } catch (cause) {
     const hint = "--demo needs its own folder: --data DIR";
@@ -90,6 +91,7 @@ class Supervisor {
   readonly #done = Promise.withResolvers<number>();
   #closePanel: (() => Promise<void>) | undefined;
   #releaseKeys: (() => void) | undefined;
+  #demoApp: DemoApp | undefined;
   #hadMajority = true;
   #isStopping = false;
 
@@ -129,7 +131,12 @@ class Supervisor {
     const { nodes } = this.#config;
     const servers = nodes.filter(({ isWitness }) => !isWitness).map(({ address }) => address);
     const cluster = { servers, tls: this.#access().tls };
-    if (this.#flags.demo) await writeDemo(cluster);
+    if (this.#flags.demo) {
+      const { DemoApp } = await import("./demo-alerts.ts");
+      const pages = nodes.filter(({ isWitness }) => !isWitness).map((node) => node.httpAddress);
+      this.#demoApp = new DemoApp(pages, cluster.tls?.ca as Buffer | undefined);
+      await writeDemo(cluster, this.#demoApp);
+    }
     if (this.#isStopping) return;
     const leader = `n${ready.leaderId} leads (term ${ready.term})`;
     printLines([`ready ${nodes.length} nodes, ${leader}; serving on ${servers.join(" ")}`]);
@@ -291,6 +298,7 @@ class Supervisor {
     if (this.#isStopping) return;
     this.#isStopping = true;
     note("stopping all nodes …");
+    this.#demoApp?.stop();
     await this.#closePanel?.();
     await Promise.all(this.#nodes.map((node) => node.stop()));
     this.#writeFile();

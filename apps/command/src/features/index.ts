@@ -24,6 +24,7 @@ export const FEATURES: Catalog<Feature> = {
     ["forward", () => import("./forwarding.ts")],
     ["edit delete", () => import("./editing.ts")],
     ["react", () => import("./reactions.ts")],
+    ["click", () => import("./buttons.ts")],
   ],
   "Read and find messages": [
     ["activity threads", () => import("./activity.ts")],
@@ -42,9 +43,11 @@ export const FEATURES: Catalog<Feature> = {
     ["invite-link invite-links revoke-invite", () => import("./invites.ts")],
     ["update-room delete-room", () => import("./room-settings.ts")],
   ],
+  "Connect other tools": [["webhook webhooks bots", () => import("./bots.ts")]],
   "Manage the instance": [
     ["accounts", () => import("./accounts.ts")],
     ["registration", () => import("./registration.ts")],
+    ["link-previews", () => import("./link-previews.ts")],
     ["file-quota", () => import("./file-quota.ts")],
   ],
 };

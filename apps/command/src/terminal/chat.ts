@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import {
+  Ephemerals,
   ParleyClient,
   ParleyError,
   QUORUM_PATIENCE_MS,
@@ -16,6 +17,7 @@ import { explainOldServer } from "../connect/connection.ts";
 import { withEmoji } from "../text/emoji.ts";
 import { printable } from "../text/format.ts";
 import { Bell } from "./bell.ts";
+import { runBotCommand, showEphemeral } from "./bots.ts";
 import { Cursors } from "./cursors.ts";
 import { DueItems } from "./due.ts";
 import { greet } from "./greeting.ts";
@@ -118,6 +120,7 @@ export class Chat {
       book: this.book,
       open: this.open,
       cursors: new Cursors(),
+      ephemerals: new Ephemerals(this.client),
       bell: new Bell(this.client),
       ownId: () => this.client.account?.id ?? 0,
       named: (message) => this.#named(message),
@@ -144,6 +147,7 @@ export class Chat {
     const offState = this.client.onState(this.#showStatus);
     this.#typists.subscribe(this.#showStatus);
     this.client.onOutbox((change) => this.#waiting.take(change));
+    this.client.onEphemeral((ephemeral) => showEphemeral(this.#parts, ephemeral));
     this.client.onSignedOut(() => {
       this.#out.warn("You were signed out. Run `parley chat` to sign in again.");
       this.#ended.resolve("signed-out");
@@ -268,7 +272,7 @@ export class Chat {
     try {
       if (input.kind === "text") this.#send(input.text);
       else if (input.kind === "command") await this.#runCommand(input, input.rest, line);
-      else if (input.kind === "unknown") {
+      else if (input.kind === "unknown" && !(await runBotCommand(this.#parts, line))) {
         this.#out.print(
           pc.yellow(`There is no /${printable(input.word)}. Type /help for commands.`),
         );

@@ -166,7 +166,12 @@ export class OpenRoom {
     this.#day = day;
     const quote = quoteText(this.quotes.of(message));
     const isBlocked = this.#parts.isBlocked(message.authorId) && !message.deleted;
-    const shown = isBlocked ? { ...message, body: `(blocked; /show ${message.seq})` } : message;
+    const unsaid = {
+      body: `(blocked; /show ${message.seq})`,
+      card: undefined,
+      previews: undefined,
+    };
+    const shown = isBlocked ? { ...message, ...unsaid } : message;
     const line = messageLine(this.#parts.named(shown), clockTime(message.sentAtMs), quote);
     this.#parts.print(`${line}${suffix}`);
   }

@@ -1,5 +1,5 @@
 // What a running chat offers to slash commands and to its other parts. Each picks what it needs.
-import type { ParleyClient, SendOptions } from "@parley/client";
+import type { Ephemerals, ParleyClient, SendOptions } from "@parley/client";
 import type { TlsOptions } from "@parley/client/grpc";
 import type { Message } from "@parley/protocol";
 import type { Bell } from "./bell.ts";
@@ -17,6 +17,7 @@ export interface ChatParts {
   readonly book: RoomBook;
   readonly open: OpenRoom;
   readonly cursors: Cursors;
+  readonly ephemerals: Ephemerals;
   /** Which messages ring the terminal's bell. */
   readonly bell: Bell;
   /** The account's id, or 0 until a server has told it. */

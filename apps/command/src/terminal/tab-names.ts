@@ -4,11 +4,12 @@ import { listRooms } from "../connect/lookups.ts";
 import { emojiNames } from "../text/emoji.ts";
 import { printable } from "../text/format.ts";
 import { roomTitle } from "../text/rooms.ts";
+import { botCommands } from "./bots.ts";
 import { completions } from "./completion.ts";
 import { filesFrom } from "./file-names.ts";
 import type { ChatParts } from "./parts.ts";
 import type { TerminalPeople } from "./people.ts";
-import type { SlashCommand } from "./slash.ts";
+import { type SlashCommand, slash } from "./slash.ts";
 
 const PEOPLE_MAX = 1_000;
 
@@ -27,6 +28,8 @@ export class TabNames {
   /** Public rooms, loaded when the user starts typing `/join`. */
   #joinable: readonly string[] = [];
   #isJoining = false;
+  /** The commands of the open room's bots, loaded when the user types a slash. */
+  #ofBots: readonly SlashCommand[] = [];
   /** Members of a room that is too large to load, for the name that is being typed. */
   #suggested: readonly string[] = [];
 
@@ -50,6 +53,10 @@ export class TabNames {
 
   /** Loads the names that the line is about to need. */
   async typing(line: string): Promise<void> {
+    if (line === "/") {
+      const found = await botCommands(this.#parts);
+      this.#ofBots = found.map(({ name, about }) => slash(`/${name}`, about, () => {}));
+    }
     const wasJoining = this.#isJoining;
     this.#isJoining = /^\/j/i.test(line);
     if (this.#isJoining && !wasJoining) {
@@ -80,7 +87,7 @@ export class TabNames {
       ...this.#suggested,
     ];
     const joinable = this.#isJoining ? this.#joinable : [];
-    return completions(text, this.#parts.commands, {
+    return completions(text, [...this.#parts.commands, ...this.#ofBots], {
       rooms: [...new Set([...rooms.map(roomTitle), ...joinable])].map(printable),
       people: [...new Set(people)].map(printable),
       emoji: this.#emoji,

@@ -2,6 +2,7 @@
 import { fileNamesOf, type SnippetPart, snippetOf } from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import type { Message, Reaction, SearchHit } from "@parley/protocol";
+import { cardText } from "./cards.ts";
 import { clockTime, printable, shortTime, size } from "./format.ts";
 
 /** For the continuation lines of a message. */
@@ -27,13 +28,20 @@ export function emphasised(
   });
 }
 
+/** What a message says, or an ephemeral one. */
+export function contentText({ body, card }: Pick<Message, "body" | "card">): string {
+  const text = card === undefined ? emphasised(printable(body)) : cardText(card);
+  return text.replaceAll("\n", `\n${" ".repeat(BODY_INDENT)}`);
+}
+
 export function bodyText(message: Message): string {
   if (message.deleted) return pc.dim("(deleted)");
-  const body = emphasised(printable(message.body)).replaceAll("\n", `\n${" ".repeat(BODY_INDENT)}`);
+  const body = contentText(message);
   const edited = message.version === 0 ? "" : ` ${pc.dim("(edited)")}`;
   const reactions = reactionsText(message.reactions);
   const pinned = message.pinned ? ` ${pc.dim("(pinned)")}` : "";
-  const words = [body, filesText(message)].filter((part) => part !== "").join("  ");
+  const titles = message.previews?.links.map(({ title }) => pc.dim(`“${printable(title)}”`)) ?? [];
+  const words = [body, ...titles, filesText(message)].filter((part) => part !== "").join("  ");
   return `${words}${edited}${pinned}${threadText(message)}${reactions === "" ? "" : `  ${pc.dim(reactions)}`}`;
 }
 

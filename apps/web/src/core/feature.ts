@@ -190,6 +190,8 @@ export interface Command extends Ranked {
 export interface CommandContext {
   readonly chat: Chat;
   readonly room: Room;
+  /** 0 in the room's own composer. */
+  readonly threadRootSeq: number;
   readonly open: OpenDialog;
   /** The composer's field, for a popup to open beside. */
   readonly anchor: Element | undefined;

@@ -50,6 +50,8 @@ export const englishProblems = {
   lowerRole: "You can only do that to members with a lower role. Ask a room owner.",
   forInstanceOwner: "Only the server's owner can do that.",
   sealedHistory: "This room's owner left, so its earlier history stays private. Create a new room.",
+  actionGone: "That button or command no longer works.",
+  appAway: "{named} didn't answer. Try again later.",
   notIn: "You're not in this room. Join it or ask for an invite.",
   isNotIn: "{named} isn't in this room. Invite them first.",
   areIn: "They're already in this room.",

@@ -98,6 +98,8 @@ export const PROBLEMS: Readonly<
   FILE_NOT_FOUND: "fileGone",
   LATER_NOT_FOUND: "laterGone",
   NOT_SENT: "notSent",
+  ACTION_NOT_FOUND: "actionGone",
+  APP_UNAVAILABLE: "appAway",
   VERSION_CONFLICT: "edited",
   SESSION_NOT_FOUND: "sessionGone",
   USERNAME_TAKEN: { other: "usernameTaken", look_alikes: "usernameLikeAnother" },

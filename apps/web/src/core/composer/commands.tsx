@@ -1,9 +1,13 @@
-// Runs slash commands. All but /help come from the features.
+// Runs slash commands. All but /help come from the features, or from the room's bots.
 
 import { COMMAND_SYNTAX, typedCommand } from "@parley/client/browser";
-import { type Closable, Modal } from "../../ui/modal.tsx";
+import { useChat } from "../../ui/chat-context.ts";
+import { useLoaded } from "../../ui/hooks.ts";
+import { Modal } from "../../ui/modal.tsx";
+import type { DialogProps } from "../../ui/open-dialog.ts";
 import { added, loadLaterAdditions, useAdded } from "../additions.tsx";
 import type { Command, CommandContext } from "../feature.ts";
+import { botCommandsIn } from "./bot-commands.ts";
 import type { Note } from "./draft.ts";
 import { type PlainKey, t } from "./later-texts.ts";
 
@@ -27,7 +31,14 @@ const HELP: Command = {
   run: ({ open }) => open(Help, { isOfRoom: true }),
 };
 
-export const useCommands = (): readonly Command[] => [HELP, ...useAdded("commands")];
+/** With those of the room's bots, unless `roomId` is 0. */
+export function useCommands(roomId: number): readonly Command[] {
+  const chat = useChat();
+  const own = [HELP, ...useAdded("commands")];
+  const load = async () => (roomId === 0 ? [] : await botCommandsIn(chat, roomId));
+  const { value = [] } = useLoaded(load, roomId);
+  return [...own, ...value.filter(({ name }) => !own.some((one) => one.name === name))];
+}
 
 export function usageOf({ name, syntax }: Command): string {
   const args = ARGUMENTS[syntax];
@@ -38,7 +49,10 @@ export function usageOf({ name, syntax }: Command): string {
 export async function runCommand(line: string, context: CommandContext): Promise<Note> {
   await loadLaterAdditions();
   const { word, name, rest } = typedCommand(line);
-  const found = [HELP, ...added("commands")].find((one) => one.name === name);
+  const named = (all: readonly Command[]) => all.find((one) => one.name === name);
+  const found =
+    named([HELP, ...added("commands")]) ??
+    named(await botCommandsIn(context.chat, context.room.id));
   const args = found && COMMAND_SYNTAX[found.syntax].exec(rest);
   if (!found || !args) {
     const text = found
@@ -50,8 +64,8 @@ export async function runCommand(line: string, context: CommandContext): Promise
   return { kind: "done", text: typeof result === "string" ? result : "" };
 }
 
-function Help({ onClose }: Closable) {
-  const commands = useCommands();
+function Help({ room, onClose }: DialogProps) {
+  const commands = useCommands(room?.id ?? 0);
   return (
     <Modal title={t("command.title")} onClose={onClose}>
       <dl className="commands">

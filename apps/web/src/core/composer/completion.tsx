@@ -83,8 +83,8 @@ function offerView({ sign, name, hint }: Offer) {
 
 function useOffers(roomId: number, token: string, isCommand: boolean): readonly Offer[] {
   const { sync } = useChat();
-  const commands = useCommands();
   const [sign, typed] = [token[0]?.replace("＠", "@"), token.slice(1)];
+  const commands = useCommands(sign === "/" ? roomId : 0);
   const people = usePeopleOffers(roomId, sign === "@" ? typed : undefined, isCommand);
   // The table loads at the first `:`. If that fails, nothing is offered.
   const { value: findEmoji } = useLoaded(

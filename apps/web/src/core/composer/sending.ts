@@ -105,7 +105,7 @@ function useSender({ room, threadRootSeq, acts, ...writing }: Writing, draft: Dr
   const run = async (typed: string) => {
     const { runCommand } = await import("./commands.tsx");
     const anchor = field.current ?? undefined;
-    const outcome = await runCommand(typed, { chat, room, open, anchor });
+    const outcome = await runCommand(typed, { chat, room, threadRootSeq, open, anchor });
     if (outcome.kind === "done") remove(typed);
     draft.setNote(outcome);
     // What follows may have been meant for another room.

@@ -2,6 +2,7 @@ import { isRoomCopy, type Message } from "@parley/client/browser";
 import { useCallback, useState } from "react";
 import { useAuthor, useBlocked } from "../../ui/chat-context.ts";
 import { fullTime } from "../../ui/format.ts";
+import { lazyPart } from "../../ui/lazy.tsx";
 import { Markdown } from "../../ui/markdown/markdown.tsx";
 import { Summary } from "../../ui/markdown/summary.tsx";
 import { QuietButton } from "../../ui/parts.tsx";
@@ -13,8 +14,10 @@ import { Folded } from "./folded.tsx";
 import { referencesIn } from "./references.tsx";
 import { t } from "./texts.ts";
 
+const Card = lazyPart(async () => (await import("./card-view.tsx")).CardView);
+
 export function MessageBody({ message, isBlocked }: { message: Message; isBlocked: boolean }) {
-  const { body, deleted } = message;
+  const { body, card, deleted } = message;
   const [isShown, setIsShown] = useState(false);
   const isHidden = isBlocked && !isShown;
   const newProse = useCallback(() => referencesIn(message), [message]);
@@ -27,6 +30,8 @@ export function MessageBody({ message, isBlocked }: { message: Message; isBlocke
           {t("message.blocked")}{" "}
           <QuietButton label={t("app.show")} onClick={() => setIsShown(true)} />
         </p>
+      ) : card ? (
+        <Card card={card} roomId={message.roomId} seq={message.seq} />
       ) : (
         <Folded text={body}>
           <Markdown text={body} newProse={newProse} />

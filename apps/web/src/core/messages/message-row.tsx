@@ -1,7 +1,7 @@
 import { type Message, mentionsAccount } from "@parley/client/browser";
 import { memo, type SyntheticEvent, useState } from "react";
 import { useAuthor, useBlocked, useChat } from "../../ui/chat-context.ts";
-import { fullTime } from "../../ui/format.ts";
+import { fullTime, plainName } from "../../ui/format.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useLongPress } from "../../ui/long-press.ts";
 import { Button } from "../../ui/parts.tsx";
@@ -73,6 +73,11 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
         {!isGrouped && (
           <header>
             <Author accountId={message.authorId} username={author} />
+            {message.card?.sender && (
+              <small>
+                <bdi>{plainName(message.card.sender)}</bdi>
+              </small>
+            )}
             {time}
           </header>
         )}

@@ -63,6 +63,7 @@ export function rowsOf(given: RowsOf): readonly Row[] {
       before !== undefined &&
       !given.groupEnds?.has(before.seq) &&
       before.authorId === authorId &&
+      before.card?.sender === message.card?.sender &&
       before.threadRootSeq === message.threadRootSeq &&
       message.replyToSeq === 0 &&
       sentAtMs - before.sentAtMs < GROUP_MS;

@@ -4,7 +4,7 @@ import { isSameName, plainName } from "../../ui/format.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { useName } from "./names.tsx";
-import { StatusMark } from "./status.tsx";
+import { BotBadge, StatusMark } from "./status.tsx";
 
 const Card = lazyPart(async () => (await import("./person-dialog.tsx")).PersonDialog);
 
@@ -40,6 +40,7 @@ export function Author(props: PersonProps) {
   return (
     <>
       <PersonLink className="author" {...props} />
+      <BotBadge account={account} />
       <StatusMark account={account} />
       {!isSameName(username, name.split(" ")[0] ?? "") && name !== username && (
         <small>

@@ -2,7 +2,7 @@ import type { Account } from "@parley/client/browser";
 import { serverNowMs, useAccount, useChat, usePresent } from "../../ui/chat-context.ts";
 import { personName, plainName, presenceText } from "../../ui/format.ts";
 import { Face } from "./avatar.tsx";
-import { StatusMark } from "./status.tsx";
+import { BotBadge, StatusMark } from "./status.tsx";
 
 interface PersonProps {
   readonly account: Account;
@@ -20,7 +20,8 @@ export function Person({ account: loaded, also = [] }: PersonProps) {
       <Face account={present} />
       <span className="person">
         <b>
-          <bdi>{personName(account)}</bdi> <StatusMark account={account} />
+          <bdi>{personName(account)}</bdi> <BotBadge account={account} />
+          <StatusMark account={account} />
         </b>
         <small>
           <bdi>@{plainName(account.username)}</bdi>

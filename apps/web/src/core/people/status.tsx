@@ -30,3 +30,7 @@ export function StatusMark({ account }: { readonly account: Account | undefined 
     </small>
   );
 }
+
+export function BotBadge({ account }: { readonly account: Account | undefined }) {
+  return account?.bot && <span className="bot-badge">{t("person.bot")}</span>;
+}

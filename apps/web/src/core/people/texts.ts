@@ -3,5 +3,6 @@ import { english as shared } from "../../text/texts.ts";
 
 export const { english, t } = catalogue({
   ...shared,
+  "person.bot": "Bot",
   "presence.deactivated": "deactivated",
 });

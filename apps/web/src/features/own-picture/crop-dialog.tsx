@@ -14,7 +14,12 @@ const KEY_STEP = 0.05;
 /** Moves the photo by fractions of the frame, and multiplies the zoom. */
 type Move = (right: number, down: number, factor: number) => void;
 
-export function CropDialog({ photo, onClose }: Closable & { readonly photo: ImageBitmap }) {
+interface CropProps extends Closable {
+  readonly accountId: number;
+  readonly photo: ImageBitmap;
+}
+
+export function CropDialog({ accountId, photo, onClose }: CropProps) {
   const { client } = useChat();
   const { run, isBusy, problem } = useAction();
   const [crop, setCrop] = useState<Crop>({ x: photo.width / 2, y: photo.height / 2, zoom: 1 });
@@ -24,7 +29,8 @@ export function CropDialog({ photo, onClose }: Closable & { readonly photo: Imag
       return fitted(photo, { x: x - right * side, y: y - down * side, zoom: zoom * factor });
     }),
   );
-  const save = async () => client.call("setAvatar", { data: await encoded(photo, crop) });
+  const save = async () =>
+    client.call("setAvatar", { accountId, data: await encoded(photo, crop) });
   return (
     <Modal title={t("picture.crop")} className="confirm crop" onClose={onClose}>
       <Form onSubmit={() => isBusy || run(() => save().then(onClose))}>

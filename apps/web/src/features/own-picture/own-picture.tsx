@@ -1,3 +1,4 @@
+import type { Account } from "@parley/client/browser";
 import { useRef, useState } from "react";
 import type { SettingProps } from "../../core/feature.ts";
 import { Avatar } from "../../core/people/avatar.tsx";
@@ -9,8 +10,18 @@ import { CropDialog } from "./crop-dialog.tsx";
 import { type PlainKey, t } from "./later-texts.ts";
 
 export function OwnPicture({ run }: SettingProps) {
-  const { client, accountId, signIn } = useChat();
-  const name = useName(accountId, signIn.username);
+  const { accountId: id, signIn } = useChat();
+  return <PictureChoice account={{ id, username: signIn.username }} run={run} />;
+}
+
+interface PictureChoiceProps extends Pick<SettingProps, "run"> {
+  /** One's own, or a bot that one manages. */
+  readonly account: Pick<Account, "id" | "username">;
+}
+
+export function PictureChoice({ account: { id: accountId, username }, run }: PictureChoiceProps) {
+  const { client } = useChat();
+  const name = useName(accountId, username);
   const hasPicture = useAccount(accountId)?.avatarVersion !== undefined;
   const input = useRef<HTMLInputElement>(null);
   const upload = useRef<HTMLButtonElement>(null);
@@ -24,7 +35,7 @@ export function OwnPicture({ run }: SettingProps) {
   };
   const remove = () => {
     upload.current?.focus();
-    void run(() => client.call("setAvatar", {}), t("picture.removed"));
+    void run(() => client.call("setAvatar", { accountId }), t("picture.removed"));
   };
   return (
     <>
@@ -40,7 +51,7 @@ export function OwnPicture({ run }: SettingProps) {
       </div>
       {typeof chosen === "string" && <Alert text={t(chosen)} />}
       {typeof chosen === "object" && (
-        <CropDialog photo={chosen} onClose={() => setChosen(undefined)} />
+        <CropDialog accountId={accountId} photo={chosen} onClose={() => setChosen(undefined)} />
       )}
     </>
   );

@@ -71,7 +71,7 @@ function elementOf(node: Syntax, prose?: Prose): ReactNode {
 }
 
 /** Links to this chat's rooms and messages open in place. */
-function Link({ url, children }: { url: string; children: ReactNode }) {
+export function Link({ url, children }: { url: string; children: ReactNode }) {
   const { roomId, seq, thread } = parseRoute(url.replace(globalThis.origin ?? "", ""));
   if (roomId > 0) return <a {...linkTo(roomId, seq, thread)}>{children}</a>;
   return (

@@ -1,0 +1,33 @@
+// The terminal chat's side of bots: their slash commands, and what they say to the user alone.
+import { SINCE_0_3_0, typedCommand } from "@parley/client";
+import { pc } from "@parley/platform/colours";
+import type { BotCommand, Ephemeral } from "@parley/protocol";
+import { authorText, contentText } from "../text/messages.ts";
+import type { ChatParts } from "./parts.ts";
+
+type Parts = Pick<ChatParts, "client" | "open">;
+
+/** Of the open room. There are none without a server, so that a slip is told at once. */
+export async function botCommands({ client, open }: Parts): Promise<readonly BotCommand[]> {
+  const canAsk = client.state.phase === "online" && client.stateVersion >= SINCE_0_3_0;
+  if (!canAsk || open.id === 0) return [];
+  return (await client.call("listCommands", { roomId: open.id })).commands;
+}
+
+/** Resolves with false if no bot in the open room has the command. */
+export async function runBotCommand(parts: Parts, line: string): Promise<boolean> {
+  const { name, rest: text } = typedCommand(line);
+  if (!(await botCommands(parts)).some((one) => one.name === name)) return false;
+  await parts.client.call("runCommand", { roomId: parts.open.id, name, text });
+  return true;
+}
+
+export function showEphemeral(
+  parts: Pick<ChatParts, "open" | "book" | "out">,
+  one: Ephemeral,
+): void {
+  if (one.body === "") return;
+  const where = one.roomId === parts.open.id ? "" : pc.dim(`[${parts.book.title(one.roomId)}] `);
+  const author = `${authorText(one.botId, one.bot)} ${pc.dim("(only you see this)")}`;
+  parts.out.print(`${where}${author}: ${contentText(one)}`);
+}

@@ -1,0 +1,158 @@
+// A bot's card. Its texts are drawn as they are, so nothing that a sender wrote can become markup.
+import {
+  type Card,
+  type CardButton,
+  CardButtonStyle,
+  type CardPart,
+  CardPartKind,
+  type CardRow,
+  type CardSpan,
+  type Ephemeral,
+} from "@parley/client/browser";
+import { createElement, Fragment, type ReactNode, useState } from "react";
+import { useChat } from "../../ui/chat-context.ts";
+import { confirm } from "../../ui/confirm.tsx";
+import { shortMoment } from "../../ui/format.ts";
+import { Icon } from "../../ui/icon.tsx";
+import { CodeBlock } from "../../ui/markdown/code-block.tsx";
+import { Link } from "../../ui/markdown/markdown.tsx";
+import { MenuPopup, useMenu } from "../../ui/menu.tsx";
+import { toastProblem } from "../../ui/toast.tsx";
+import { PersonLink } from "../people/author.tsx";
+import { Folded } from "./folded.tsx";
+
+/** The message that a click names: a stored one by its `seq`, or an ephemeral one. */
+type Place = { readonly roomId: number; readonly seq?: number; readonly ephemeral?: Ephemeral };
+
+const BUTTON_CLASSES: Readonly<Record<number, string>> = {
+  [CardButtonStyle.CARD_BUTTON_STYLE_PRIMARY]: "primary",
+  [CardButtonStyle.CARD_BUTTON_STYLE_DANGER]: "danger",
+};
+
+/** A card's elements never move, so they need no keys. */
+function each<Item>(items: readonly Item[], draw: (item: Item) => ReactNode): ReactNode {
+  return createElement(Fragment, null, ...items.map(draw));
+}
+
+export function CardView({ card, ...place }: Place & { readonly card: Card }) {
+  return each(card.sections, ({ framed, colour, parts }) => (
+    <div
+      className={framed ? "bot-card framed" : "bot-card"}
+      style={{ borderInlineStartColor: colour }}
+    >
+      {each(parts, (part) => partOf(part, place))}
+    </div>
+  ));
+}
+
+function partOf({ kind, spans, rows, buttons }: CardPart, place: Place): ReactNode {
+  const text = spans.map((span) => span.text).join("");
+  const words = each(spans, spanOf);
+  switch (kind) {
+    case CardPartKind.CARD_PART_KIND_HEADING:
+      return <p className="heading">{words}</p>;
+    case CardPartKind.CARD_PART_KIND_NOTE:
+      return <p className="note">{words}</p>;
+    case CardPartKind.CARD_PART_KIND_DIVIDER:
+      return <hr />;
+    case CardPartKind.CARD_PART_KIND_FIELDS:
+      return <div className="fields">{each(rows, fieldOf)}</div>;
+    case CardPartKind.CARD_PART_KIND_TABLE:
+      return <Table rows={rows} />;
+    case CardPartKind.CARD_PART_KIND_BUTTONS:
+      return (
+        <div className="row-buttons">
+          {each(buttons, (button) => (
+            <ButtonView button={button} place={place} />
+          ))}
+        </div>
+      );
+    case CardPartKind.CARD_PART_KIND_CODE:
+      return (
+        <Folded text={text}>
+          <CodeBlock code={text} language="" />
+        </Folded>
+      );
+    default: {
+      const isQuote = kind === CardPartKind.CARD_PART_KIND_QUOTE;
+      const paragraph = <p>{words}</p>;
+      return (
+        <Folded text={text}>{isQuote ? <blockquote>{paragraph}</blockquote> : paragraph}</Folded>
+      );
+    }
+  }
+}
+
+function spanOf({ text, bold, italic, struck, code, url, accountId, atMs }: CardSpan): ReactNode {
+  if (accountId !== 0) {
+    const person = { accountId, username: text.replace(/^@/, ""), title: text };
+    return (
+      <PersonLink className="mentioned" {...person}>
+        @
+      </PersonLink>
+    );
+  }
+  const styles = [code && "code", bold && "strong", italic && "em", struck && "del"];
+  const styled = styles.reduce<ReactNode>(
+    (inside, tag) => (tag ? createElement(tag, null, inside) : inside),
+    // A later time would throw.
+    atMs > 0 && atMs <= 8.64e15 ? shortMoment(atMs) : text,
+  );
+  return url === "" ? styled : <Link url={url}>{styled}</Link>;
+}
+
+function fieldOf({ cells: [label, ...values], wide }: CardRow): ReactNode {
+  return (
+    <div className={wide ? "wide" : undefined}>
+      {label?.spans.length ? <p className="label">{each(label.spans, spanOf)}</p> : null}
+      {each(values, ({ spans }) => (
+        <Folded text={spans.map(({ text }) => text).join("")}>
+          <p>{each(spans, spanOf)}</p>
+        </Folded>
+      ))}
+    </div>
+  );
+}
+
+function Table({ rows: [head, ...rows] }: { readonly rows: readonly CardRow[] }) {
+  const rowOf = (tag: "th" | "td", row: CardRow | undefined) => (
+    <tr>{each(row?.cells ?? [], ({ spans }) => createElement(tag, null, each(spans, spanOf)))}</tr>
+  );
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: keyboards must reach what scrolls
+    <div className="table" tabIndex={0}>
+      <table>
+        <thead>{rowOf("th", head)}</thead>
+        <tbody>{each(rows, (row) => rowOf("td", row))}</tbody>
+      </table>
+    </div>
+  );
+}
+
+function ButtonView({ button, place }: { readonly button: CardButton; readonly place: Place }) {
+  const { client } = useChat();
+  const [isBusy, setIsBusy] = useState(false);
+  const menu = useMenu();
+  const { label, url, action, choices } = button;
+  const click = async (chosen: { label: string; action: string }) => {
+    const [title = "", ...more] = button.confirm.split("\n");
+    const question = { title, text: more.join("\n"), action: chosen.label };
+    if (isBusy || (title !== "" && !(await confirm(question)))) return;
+    setIsBusy(true);
+    await client.call("click", { ...place, action: chosen.action }).catch(toastProblem);
+    setIsBusy(false);
+  };
+  const className = BUTTON_CLASSES[button.style];
+  if (url !== "") return <Link url={url}>{label}</Link>;
+  const isMenu = choices.length > 0;
+  const acts = isMenu ? menu.button : { disabled: action === "", onClick: () => click(button) };
+  const items = choices.map((choice) => ({ label: choice.label, onSelect: () => click(choice) }));
+  return (
+    <>
+      <button type="button" className={className} aria-busy={isBusy} {...acts}>
+        {label} {isMenu && <Icon name="chevronDown" />}
+      </button>
+      {menu.popup && <MenuPopup label={label} items={items} {...menu.popup} />}
+    </>
+  );
+}
