@@ -193,6 +193,8 @@ export const COVERAGE = [
   "job-periods-judged",
   "pushes",
   "last-pushes",
+  "app-events",
+  "app-events-repeated",
   "later-sent",
   "later-kept",
   "later-reminded",

@@ -388,6 +388,7 @@ export class World {
       visitor: this.#makeVisitor("sleepers", random.branch("visitor")),
       visitGapUs: options.operationGapUs * OPERATIONS_PER_DEVICE,
       mayRegister: () => this.#people.owner() !== undefined,
+      ownerToken: () => this.#people.owner()?.token ?? "",
       serving: () => servers.filter(isServing).map(({ name }) => name),
       isOver: () => this.isOver,
       runUntil: (untilUs) => this.#runUntil(untilUs),

@@ -1,5 +1,6 @@
 // Sign-ins, modelled from the log. A renewal prolongs those that it names, up to the cap. Nothing
 // else moves an expiry, and nothing prolongs a sign-in that is absolute, expired or ended.
+// A bot's token never expires.
 import type { AppliedBatch, CommittedEntry } from "@parley/chat";
 import type { NodeTuning } from "@parley/chat/service";
 import type { Coverage } from "../coverage.ts";
@@ -7,6 +8,7 @@ import type { Checker, Report } from "../observer.ts";
 import { FirstApplied } from "./first-applied.ts";
 
 const PROPERTY = "renewed sign-ins";
+const NEVER = Number.MAX_SAFE_INTEGER;
 
 /** By the chat's age. */
 interface SignIn {
@@ -39,7 +41,8 @@ export class Renewals implements Checker {
       for (const change of changes) {
         if (change.kind === "sign-in-ended") this.#signIns.delete(change.sessionId);
         if (change.kind !== "sign-in") continue;
-        if (change.sessionId === index) this.#begin(index, ageMs);
+        if (change.sessionId === index)
+          this.#begin(index, ageMs, command.op?.$case === "createBotToken");
         const signIn = this.#signIns.get(change.sessionId);
         if (signIn === undefined) this.#say(`entry ${index} revives sign-in ${change.sessionId}`);
         else signIn.storedMs = change.expiresAtMs;
@@ -51,9 +54,9 @@ export class Renewals implements Checker {
     }
   }
 
-  #begin(id: number, startMs: number): void {
+  #begin(id: number, startMs: number, isOfBot: boolean): void {
     const { tokenTtlMs, signInIdleMs } = this.#tuning;
-    const expiresAtMs = startMs + (tokenTtlMs || signInIdleMs);
+    const expiresAtMs = isOfBot ? NEVER : startMs + (tokenTtlMs || signInIdleMs);
     this.#signIns.set(id, { startMs, expiresAtMs, storedMs: 0 });
   }
 
@@ -61,6 +64,7 @@ export class Renewals implements Checker {
     const { tokenTtlMs, signInIdleMs, signInMsMax } = this.#tuning;
     const signIn = this.#signIns.get(id);
     if (signIn === undefined || signIn.expiresAtMs <= ageMs || tokenTtlMs !== 0) return;
+    if (signIn.expiresAtMs === NEVER) return;
     const capMs = signIn.startMs + signInMsMax;
     signIn.expiresAtMs = Math.min(ageMs + signInIdleMs, capMs);
     this.#coverage.add(signIn.expiresAtMs === capMs ? "sign-ins-capped" : "sign-ins-renewed");

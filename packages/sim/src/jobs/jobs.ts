@@ -1,22 +1,26 @@
 // The background jobs of a world. Every server runs the real runner with four jobs: the real ones
 // for pushes and for later, a relay that uses the replicated cursor, and a scheduled chore.
+// A bot's app moves between the servers.
 import type { LeaderJob } from "@parley/jobs/job";
 import type { ChatJobHost, JobFactory } from "@parley/node/job-host";
 import { laterJob } from "@parley/node/later-job";
 import { type PushServices, pushJob } from "@parley/node/push-job";
 import type { Audience } from "../audience.ts";
+import { APP_AT_LEAST_ONCE, AppEvents } from "../checkers/app-events.ts";
 import { AT_LEAST_ONCE } from "../checkers/deliveries.ts";
 import { LATER_ONCE, Later } from "../checkers/later.ts";
 import { Pushes } from "../checkers/pushes.ts";
 import { ONCE_A_PERIOD } from "../checkers/schedule.ts";
 import type { Coverage } from "../coverage.ts";
 import type { Report } from "../observer.ts";
+import { BotKeeper } from "../workload/bot-keeper.ts";
 import { Planner } from "../workload/planner.ts";
 import { Sleepers } from "../workload/sleepers.ts";
 import type { Visitor } from "../workload/visitor.ts";
 import type { Prng } from "../world/prng.ts";
 import type { Scheduler } from "../world/scheduler.ts";
 import type { Trace } from "../world/trace.ts";
+import { App } from "./app.ts";
 import { CHORE_RECOVERY_MS, Chore } from "./chore.ts";
 import { Receivers } from "./receivers.ts";
 import { Relay } from "./relay.ts";
@@ -31,7 +35,7 @@ const PERIODS_JUDGED = 2;
 const SOON_MS = 120_000;
 /** Plans lie minutes ahead once the clocks were set back. */
 const PLANS_US_MAX = 900_000_000;
-/** The planner's gaps are this much shorter than the sleepers'. */
+/** The gaps of the planner and of the bot's keeper are this much shorter than the sleepers'. */
 const PLANS_PER_VISIT = 5;
 
 export interface JobsParts {
@@ -47,6 +51,8 @@ export interface JobsParts {
   readonly visitor: Visitor;
   readonly visitGapUs: number;
   mayRegister(): boolean;
+  /** Empty until the instance has an owner. */
+  ownerToken(): string;
   isOver(): boolean;
   runUntil(untilUs: number): Promise<void>;
 }
@@ -60,6 +66,8 @@ export class Jobs {
   readonly #receivers: Receivers;
   readonly #relay: Relay;
   readonly #chore: Chore;
+  readonly #appEvents: AppEvents;
+  readonly #app: App;
   #calmSinceUs = 0;
 
   constructor(parts: JobsParts) {
@@ -70,7 +78,9 @@ export class Jobs {
     this.#relay = new Relay(this.#receivers, report, coverage);
     this.#chore = new Chore(random.branch("chore"), report, coverage);
     this.#later = new Later(report, coverage);
-    audience.add(this.#pushes, this.#relay, this.#later);
+    this.#appEvents = new AppEvents(report, coverage);
+    this.#app = new App(random.branch("app"), this.#appEvents);
+    audience.add(this.#pushes, this.#relay, this.#later, this.#appEvents);
   }
 
   /** The list of jobs for a server's next process. */
@@ -100,6 +110,17 @@ export class Jobs {
       dateMs: () => this.#dateMs(),
     });
     visitor.process.deliver(() => void planner.start());
+    const keeper = new BotKeeper({
+      visitor,
+      random: random.branch("keeper"),
+      gapUsMean: gapUsMean / PLANS_PER_VISIT,
+      ownerToken: this.#parts.ownerToken,
+      onReady: (token, roomIds) => {
+        this.#app.token = token;
+        for (const roomId of roomIds) this.#appEvents.roomIds.add(roomId);
+      },
+    });
+    visitor.process.deliver(() => void keeper.start());
   }
 
   /** Nobody causes new tasks, but the receivers are still unwell. */
@@ -110,11 +131,12 @@ export class Jobs {
   /** To be called often. */
   sample(): void {
     this.#pushes.sample(this.#dateMs());
+    if (!this.#app.isCalm) this.#stepApp();
   }
 
   /** The faults are over, for receivers too. */
   calmDown(): void {
-    this.#receivers.isCalm = this.#chore.isCalm = true;
+    this.#receivers.isCalm = this.#chore.isCalm = this.#app.isCalm = true;
     this.#calmSinceUs = this.#parts.scheduler.nowUs;
   }
 
@@ -130,6 +152,7 @@ export class Jobs {
     if (!(await this.#within(DRAIN_US_MAX, () => someOpen() === undefined))) {
       report({ property: AT_LEAST_ONCE, detail: `${someOpen()} is never done` });
     }
+    await this.#finishApp();
     const isJudged = () => {
       const hasRecovered = scheduler.nowUs - this.#calmSinceUs > CHORE_RECOVERY_MS * 1_000;
       if (hasRecovered) checker.sample(this.#datesMs());
@@ -144,6 +167,22 @@ export class Jobs {
     const isStuck = () => scheduler.nowUs - startUs > DRAIN_US_MAX && overdue() !== undefined;
     await this.#within(PLANS_US_MAX, () => waiting(SOON_MS) === undefined || isStuck());
     if (isStuck()) report({ property: LATER_ONCE, detail: `item ${overdue()} never comes due` });
+  }
+
+  async #finishApp(): Promise<void> {
+    const isDone = () => {
+      if (this.#appEvents.someOpen !== undefined) this.#stepApp();
+      return this.#appEvents.someOpen === undefined;
+    };
+    if (!(await this.#within(DRAIN_US_MAX, isDone))) {
+      const detail = `the event of revision ${this.#appEvents.someOpen} never arrives`;
+      this.#parts.report({ property: APP_AT_LEAST_ONCE, detail });
+    }
+    this.#app.stop();
+  }
+
+  #stepApp(): void {
+    this.#app.step(this.#parts.scheduler.nowUs, () => this.#serving());
   }
 
   /** False if the time ran out first. */

@@ -3,6 +3,7 @@ import { type Mutant, onlyFaults } from "./mutant.ts";
 
 const DELIVERIES = "packages/jobs/src/deliveries.ts";
 const ROTA = "packages/jobs/src/rota.ts";
+const APP_LINK = "packages/chat/src/service/app-link.ts";
 const LATER = "packages/chat/src/features/later.ts";
 
 const FAILOVERS = {
@@ -12,6 +13,34 @@ const FAILOVERS = {
 };
 
 export const JOB_MUTANTS: readonly Mutant[] = [
+  {
+    name: "app-cursor-first",
+    what: "an app's cursor moves before the app has acknowledged the event",
+    edits: [
+      {
+        file: APP_LINK,
+        search: "if (!this.#mayDeliver()) return;\n      await",
+        replacement: "this.#advance(event.number);\n      await",
+      },
+    ],
+    caughtBy: ["apps: in order", "apps: at least once"],
+    seedsMax: 4,
+    worlds: FAILOVERS,
+  },
+  {
+    name: "app-cursor-ignored",
+    what: "an app's acknowledgements leave its events in the queue",
+    edits: [
+      {
+        file: "packages/chat/src/features/app-events.ts",
+        search: "db.delete(EVENTS, db.all(UP_TO, botId, number));",
+        replacement: "",
+      },
+    ],
+    caughtBy: ["apps: few repeats"],
+    seedsMax: 4,
+    worlds: FAILOVERS,
+  },
   {
     name: "cursor-at-search",
     what: "a job's cursor says how far it has searched, not how far it has got",
