@@ -18,6 +18,7 @@ import type { Part, Report } from "./parts/part.ts";
 import { sends } from "./parts/sends.ts";
 import { sessions } from "./parts/sessions.ts";
 import { versus } from "./parts/versus.ts";
+import { webhooks } from "./parts/webhooks.ts";
 import { savePoints } from "./scaling/points.ts";
 import { writeScaling } from "./scaling/report.ts";
 
@@ -33,6 +34,7 @@ const PARTS: Record<string, Part> = {
   failover,
   cable,
   fanout,
+  webhooks,
   large,
   sessions,
 };

@@ -13,7 +13,7 @@ if (process.argv.includes("--all")) {
     { name: "nginx", package: "nginx-light" },
     ...["caddy", "docker-compose", "iptables", "mmdebstrap", "runc", "podman"].map(namedAlike),
     ...["aardvark-dns", "netavark", "prometheus", "faketime", "age", "memcached"].map(namedAlike),
-    namedAlike("firefox-esr"),
+    ...["firefox-esr", "prometheus-alertmanager", "apprise"].map(namedAlike),
     { name: "WebKitWebDriver", package: "webkit2gtk-driver" },
     { name: "Xvfb", package: "xvfb" },
     { name: "swift/proxy", package: "python3-swift" },
@@ -21,7 +21,7 @@ if (process.argv.includes("--all")) {
   );
 }
 /** Tests start their own. Debian's must not start, now or at the next boot. */
-const SERVICES = ["nginx", "caddy", "prometheus", "memcached"];
+const SERVICES = ["nginx", "caddy", "prometheus", "prometheus-alertmanager", "memcached"];
 const POLICY = "/usr/sbin/policy-rc.d";
 
 const folders = [

@@ -3,7 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { KUBERNETES_BIN } from "./programs.ts";
+import { KUBERNETES } from "../conda-programs.ts";
 
 const DEPLOY = join(import.meta.dirname, "../../deploy");
 const HEAD = `# Rendered from deploy/helm/parley by \`npm run generate:manifest\`.
@@ -18,7 +18,7 @@ const ARGS = [
   ],
 ];
 
-const env = { ...process.env, PATH: `${KUBERNETES_BIN}:${process.env.PATH}` };
+const env = { ...process.env, PATH: `${KUBERNETES.bin}:${process.env.PATH}` };
 const rendered = execFileSync("helm", ARGS, { env, encoding: "utf8" });
 const files = {
   // Versions of Helm differ in their empty lines.

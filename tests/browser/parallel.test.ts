@@ -3,6 +3,7 @@ import "./serial.ts";
 import "./parallel/colours.ts";
 import "./parallel/activity.ts";
 import "./parallel/blocks.ts";
+import "./parallel/bots.ts";
 import "./parallel/changed-servers.ts";
 import "./parallel/composer.ts";
 import "./parallel/day-by-keys.ts";

@@ -3,6 +3,10 @@
 // must fail with each reason that it lists, and with no other that is special to it.
 
 import {
+  Card,
+  CardButton,
+  CardPart,
+  CardPartKind,
   LIMITS,
   messageOf,
   OPERATIONS,
@@ -36,6 +40,7 @@ const valuesFor = (place: Place, me: string): Record<string, readonly unknown[]>
   banned: [false, true],
   blocked: [true],
   body: ["hello"],
+  botId: [place.botId, UNKNOWN],
   bytes: [2 ** 30],
   clientFileIds: [[], ["unknown"]],
   clientMessageId: ["new"],
@@ -43,10 +48,11 @@ const valuesFor = (place: Place, me: string): Record<string, readonly unknown[]>
   emoji: ["👍"],
   expectedVersion: [0, 1],
   inviteSecret: ["", SECRET],
+  kind: [3],
   markedSeq: [undefined, UNKNOWN],
   mode: [1],
   muted: [true],
-  name: ["Cellar", "Square"],
+  name: ["Cellar", "Square", "paul", "go"],
   newPassword: [NEW_PASSWORD],
   offset: [0],
   password: [`${me}-password`, "a wrong password"],
@@ -60,6 +66,7 @@ const valuesFor = (place: Place, me: string): Record<string, readonly unknown[]>
   seqs: [[2], [UNKNOWN]],
   sessionId: [UNKNOWN],
   threadRootSeq: [2, UNKNOWN],
+  tokenId: [place.botId + 1, UNKNOWN],
   username: ["paul", "nobody", "nina", "owner", "blocker"],
   usernames: [
     ["nina", "paul"],
@@ -143,6 +150,8 @@ async function smallWorld(options: Parameters<typeof World.upgraded>[0] = {}) {
     world,
     roomId,
     annToken: ann.token,
+    by,
+    tries,
     asRoot: by(root),
     asAnn: by(ann),
     root: tries(root),
@@ -151,6 +160,10 @@ async function smallWorld(options: Parameters<typeof World.upgraded>[0] = {}) {
 }
 
 const NEWCOMER = { username: "newcomer", password: NEW_PASSWORD };
+const BUTTONS = messageOf(CardPart, {
+  kind: CardPartKind.CARD_PART_KIND_BUTTONS,
+  buttons: [messageOf(CardButton, { label: "Go", action: "go" })],
+});
 
 /** What the fixture lacks. */
 const SITUATIONS: Record<string, () => Promise<void>> = {
@@ -233,6 +246,45 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     });
     await asRoot("delete", { roomId, seqs: [1] });
     await root("sendScheduled", { id });
+  },
+  async "a bot is kept out, muted or blocked, or has all the tokens it may"() {
+    const { world, roomId, asRoot, asAnn, root, by, tries } = await smallWorld();
+    const botId = (await asRoot("createBot", { name: "robot" })).account?.id ?? 0;
+    await asRoot("createBotToken", { botId, kind: 1, secret: SECRET });
+    await root("createBotToken", { botId, kind: 3, secret: SECRET, roomId });
+    const [asBot, bot] = [by({ token: `xoxb-${SECRET}` }), tries({ token: `xoxb-${SECRET}` })];
+    const annId = (await asAnn("getAccount", {})).account?.id ?? 0;
+    const postIn = async (id: number, more = {}) => {
+      const post = { roomId: id, body: "a", clientMessageId: `${world.log.lastIndex}`, ...more };
+      await bot("post", post);
+      await bot("updatePost", { seq: 1, ...post });
+      await bot("postEphemeral", { accountId: annId, ...post });
+    };
+    await postIn(UNKNOWN);
+    await postIn(roomId);
+    await asBot("joinRoom", { roomId });
+    await postIn(roomId, { threadRootSeq: UNKNOWN, seq: UNKNOWN });
+    await postIn(roomId, { clientFileIds: ["unknown"] });
+    const card = messageOf(Card, { sections: [{ framed: false, colour: "", parts: [BUTTONS] }] });
+    const { message } = await asBot("post", { roomId, card, clientMessageId: "card" });
+    await root("click", { roomId, seq: message?.seq ?? 0, action: "go" });
+    await asRoot("muteMember", { roomId, username: "robot", muted: true });
+    await postIn(roomId);
+    await asRoot("removeMember", { roomId, username: "robot", ban: true });
+    await postIn(roomId);
+    const directId = (await asBot("openDirect", { username: "ann" })).room?.id ?? 0;
+    await postIn(directId);
+    await asAnn("block", { username: "robot", blocked: true });
+    await postIn(directId);
+    await asAnn("deleteAccount", { password: "ann-password" });
+    await postIn(directId);
+    for (let n = 0; n < LIMITS.botTokensMax; n += 1) {
+      await root("createBotToken", { botId, kind: 1, secret: SECRET + n });
+    }
+    await withLimitsReached(() => root("createBot", { name: "another" }));
+    // A webhook's name ends with its id.
+    await world.register(`ci-${world.log.lastIndex + 2}`);
+    await root("createWebhook", { roomId, name: "CI", secret: SECRET });
   },
   async "push is turned off, and an upload has expired"() {
     const { root } = await smallWorld();

@@ -8,7 +8,7 @@ import { parseConfig } from "../../apps/server/src/config/load.ts";
 import { FIRST_REPLICA_ID } from "../../apps/server/src/kubernetes/places.ts";
 import { podConfig } from "../../apps/server/src/kubernetes/pod-config.ts";
 import { VERSION } from "../../packages/platform/src/version.ts";
-import { KUBERNETES_BIN, whyNoKubernetes } from "../../scripts/kubernetes/programs.ts";
+import { KUBERNETES } from "../../scripts/conda-programs.ts";
 import { ROOT } from "./support/shell.ts";
 
 const CHART = "deploy/helm/parley";
@@ -18,7 +18,7 @@ const read = (file: string) => readFileSync(join(ROOT, file), "utf8");
 const objectsIn = (text: string) => parseAllDocuments(text).map((document) => document.toJS());
 const run = (program: string, ...args: string[]) =>
   spawnSync(program, args, { cwd: ROOT, encoding: "utf8" });
-const helm = (...args: string[]) => run(join(KUBERNETES_BIN, "helm"), ...args);
+const helm = (...args: string[]) => run(join(KUBERNETES.bin, "helm"), ...args);
 
 describe("the plain manifest", () => {
   const objects = objectsIn(read("deploy/kubernetes/parley.yaml"));
@@ -71,7 +71,7 @@ test("the chart has the program's version, and the alert rules", () => {
 });
 
 describe("with Helm", { tags: "slow" }, () => {
-  const problem = whyNoKubernetes();
+  const problem = KUBERNETES.problem;
 
   test("the plain manifest is what the chart renders", ({ skip }) => {
     skip(problem !== undefined, problem);

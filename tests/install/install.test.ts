@@ -10,6 +10,7 @@ import { sdkTests } from "./sdk.ts";
 import { makeRelease } from "./support/release.ts";
 import { WORK } from "./support/shell.ts";
 import { systemdTests } from "./systemd.ts";
+import { toolTests } from "./tools.ts";
 import { upgradeTests } from "./upgrade.ts";
 
 describe.runIf(process.platform === "linux")(
@@ -24,6 +25,7 @@ describe.runIf(process.platform === "linux")(
     describe("in the wrong place", badInputTests);
     describe("over an older one", upgradeTests);
     describe("behind a proxy", proxyTests);
+    describe("with a team's tools", toolTests);
     describe("under systemd", systemdTests);
     describe("in containers", containerTests);
     describe("on Kubernetes", kubernetesTests);

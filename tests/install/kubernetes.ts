@@ -2,7 +2,7 @@
 import type { Event, Message } from "@parley/protocol";
 import { expect, onTestFinished, type TestContext, test } from "vitest";
 import { addressOf, isReplica } from "../../apps/server/src/kubernetes/places.ts";
-import { whyNoKubernetes } from "../../scripts/kubernetes/programs.ts";
+import { KUBERNETES } from "../../scripts/conda-programs.ts";
 import { Asked } from "../harness/machines.ts";
 import { type Acknowledged, checkHistory, checkSubscription } from "../harness/oracle.ts";
 import { startControlPlane } from "./support/control-plane.ts";
@@ -48,7 +48,7 @@ async function expectNothingLost(crowd: Asked, ids: readonly number[]): Promise<
 }
 
 async function openCluster(context: TestContext, name: string, podsMax: number) {
-  const problem = whyNoKubernetes();
+  const problem = KUBERNETES.problem;
   if (problem !== undefined) context.skip(problem);
   const machines = Array.from({ length: podsMax }, (_, at) => at + 1);
   const lab = await openLab(context, name, machines);

@@ -11,14 +11,16 @@ const nginxWith = (site: string, log = "off") =>
   `daemon off; master_process off; pid nginx.pid; events {} http { access_log ${log}; ${site} }`;
 const NGINX_ARGS = '-p "$PWD" -e stderr -c nginx.conf';
 
+export const NGINX = {
+  program: "nginx",
+  file: "nginx.conf",
+  args: NGINX_ARGS,
+  adapt: (site: string, port: number) =>
+    nginxWith(site.replace("listen 443", `listen 127.0.0.1:${port}`)),
+};
+
 const PROXIES = [
-  {
-    program: "nginx",
-    file: "nginx.conf",
-    args: NGINX_ARGS,
-    adapt: (site: string, port: number) =>
-      nginxWith(site.replace("listen 443", `listen 127.0.0.1:${port}`)),
-  },
+  NGINX,
   {
     program: "caddy",
     file: "Caddyfile",
@@ -29,7 +31,11 @@ const PROXIES = [
 ];
 
 /** Creates the nodes' and the proxy's certificates, and returns an example that uses them. */
-async function equipped(shell: Shell, file: string, ports: readonly number[]): Promise<string> {
+export async function equipped(
+  shell: Shell,
+  file: string,
+  ports: readonly number[],
+): Promise<string> {
   await shell.run(`parley certs init; parley certs node --config parley.yaml
     parley certs init --dir public; parley certs node 1 --dir public --host localhost`);
   const here = (_: string, id: number, port: number) =>

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { KUBERNETES_BIN } from "../../../scripts/kubernetes/programs.ts";
+import { KUBERNETES } from "../../../scripts/conda-programs.ts";
 import { Machines } from "../../harness/machines.ts";
 import { until } from "../../harness/until.ts";
 import { DESK } from "./podman.ts";
@@ -19,7 +19,7 @@ const CONTROLLERS = "statefulset,garbagecollector,serviceaccount,pvc-protection"
 export type Api = <T>(method: string, path: string, body?: object) => Promise<T | undefined>;
 
 export async function startControlPlane(shell: Shell): Promise<Api> {
-  shell.env.PATH = `${KUBERNETES_BIN}:${shell.env.PATH}`;
+  shell.env.PATH = `${KUBERNETES.bin}:${shell.env.PATH}`;
   shell.env.KUBECONFIG = join(shell.dir, "kubeconfig");
   await shell.run(`ln -s "${ROOT}deploy" deploy
     openssl genrsa -out accounts.key 2048

@@ -1,0 +1,116 @@
+// Real programs that speak to Slack, each pointed at a server on loopback.
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import type { ParleyClient } from "@parley/client";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { SLACK_CLIENTS } from "../../scripts/conda-programs.ts";
+import { freePort } from "../harness/ports.ts";
+import { type RunningServer, startServer } from "../harness/running-server.ts";
+import { missing } from "../install/support/shell.ts";
+import { signedUp, withBot } from "./workspace.ts";
+
+const run = promisify(execFile);
+
+/** Resolves with what calls its API. */
+async function startGitea(folder: string) {
+  const port = await freePort();
+  mkdirSync(folder);
+  const settings = `
+    WORK_PATH = ${folder}
+    I_AM_BEING_UNSAFE_RUNNING_AS_ROOT = true
+    [server]
+    HTTP_ADDR = 127.0.0.1
+    HTTP_PORT = ${port}
+    DISABLE_SSH = true
+    OFFLINE_MODE = true
+    [database]
+    DB_TYPE = sqlite3
+    [security]
+    INSTALL_LOCK = true
+    [cron.update_checker]
+    ENABLED = false
+    [webhook]
+    ALLOWED_HOST_LIST = 127.0.0.1`;
+  writeFileSync(join(folder, "app.ini"), settings);
+  const [program, args] = [join(SLACK_CLIENTS.bin, "gitea"), ["-c", join(folder, "app.ini")]];
+  const options = { env: { PATH: process.env.PATH, HOME: folder } };
+  const account = "--username ann --password password1 --email ann@example.org".split(" ");
+  await run(program, [...args, "migrate"], options);
+  await run(program, [...args, "admin", "user", "create", ...account], options);
+  const gitea = spawn(program, [...args, "web"], { ...options, stdio: "ignore" });
+  onTestFinished(async () => void (gitea.kill("SIGKILL") && (await once(gitea, "exit"))));
+  const api = `http://127.0.0.1:${port}/api/v1`;
+  await expect.poll(() => fetch(`${api}/version`), { timeout: 60_000 }).toBeDefined();
+  const authorization = `Basic ${btoa("ann:password1")}`;
+  const headers = { authorization, "content-type": "application/json" };
+  return async (path: string, body: object) => {
+    const answer = await fetch(api + path, { method: "POST", headers, body: JSON.stringify(body) });
+    expect(answer.status, await answer.text()).toBe(201);
+  };
+}
+
+describe("real tools", { tags: "slow" }, () => {
+  let server: RunningServer;
+  let ann: ParleyClient;
+  beforeAll(async () => {
+    server = await startServer();
+    ann = await signedUp([server.address], "ann");
+  });
+  afterAll(async () => {
+    await ann.close();
+    await server.stop();
+  });
+
+  test("Python's SDK posts, uploads, pages and gets events", async ({ skip }) => {
+    if (SLACK_CLIENTS.problem) skip(SLACK_CLIENTS.problem);
+    const { name, roomId, roomName, hook, token, appToken, history } = await withBot(
+      ann,
+      server.http,
+    );
+    const script = join(import.meta.dirname, "python-client.py");
+    const args = [script, `${server.http}/api/`, hook, token, appToken, roomName];
+    const ran = run(join(SLACK_CLIENTS.bin, "python"), args, { timeout: 100_000 });
+    await Promise.race([ran, expect.poll(history).toHaveLength(3)]);
+    await ann.send(roomId, `@${name} look`);
+    await ran;
+    expect(await history()).toMatchObject([
+      { body: "by webhook" },
+      { body: "by token" },
+      { body: "file", attachments: [{ name: "a.txt", size: 1 }] },
+      { reactions: [{ emoji: "👀" }] },
+    ]);
+  });
+
+  test("Apprise posts as it does to Mattermost", async ({ skip }) => {
+    if (missing("apprise")) skip(missing("apprise"));
+    const { hook, history } = await withBot(ann, server.http);
+    const url = hook.replace("http:", "mmost:").replace("/hooks", "");
+    await run("apprise", ["--title", "Backup", "--body", "It took 4 minutes.", url]);
+    expect(await history()).toMatchObject([{ body: expect.stringMatching(/Backup\s+It took 4/) }]);
+  });
+
+  test("Gitea tells of a new ticket", async ({ skip }) => {
+    if (SLACK_CLIENTS.problem) skip(SLACK_CLIENTS.problem);
+    const { hook, history } = await withBot(ann, server.http);
+    const gitea = await startGitea(join(server.folder, "gitea"));
+    await gitea("/user/repos", { name: "site" });
+    const config = { url: hook, content_type: "json", channel: "#anywhere" };
+    await gitea("/repos/ann/site/hooks", {
+      type: "slack",
+      active: true,
+      events: ["issues"],
+      config,
+    });
+    await gitea("/repos/ann/site/issues", {
+      title: "Links <b>break</b>",
+      body: "On __init__ only.",
+    });
+    await expect.poll(history).toHaveLength(1);
+    const [{ body = "", card } = {}] = await history();
+    expect(body).toMatch(/Links <b>break<\/b>.*On __init__ only/s);
+    expect(JSON.stringify(card)).toContain("/ann/site/issues/1");
+  });
+});
