@@ -1,5 +1,5 @@
 // The npm package of the SDK: the client and the protocol as JavaScript, with their types.
-import { globSync, readFileSync } from "node:fs";
+import { globSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { rolldown } from "rolldown";
 import { MANIFEST, ROOT } from "../../apps/parley/bin/bundle.mjs";
@@ -65,6 +65,20 @@ function writeTypes(folder) {
       })
       .replace(/("\.[^"]+)\.ts"/g, '$1.js"');
     write(file, text);
+  }
+  dropUnreachedTypes(folder);
+}
+
+/** tsc declares every source file, also those that no public type mentions. */
+function dropUnreachedTypes(folder) {
+  const reached = new Set(ENTRIES.map(({ types }) => join(folder, types)));
+  for (const file of reached) {
+    for (const [, path] of readFileSync(file, "utf8").matchAll(/"(\.[^"]+)\.js"/g)) {
+      reached.add(join(dirname(file), `${path}.d.ts`));
+    }
+  }
+  for (const file of globSync(join(folder, "types/**/*.d.ts"))) {
+    if (!reached.has(file)) rmSync(file);
   }
 }
 

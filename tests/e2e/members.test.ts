@@ -138,16 +138,11 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
     expect(asLearner, asLearner.output).toMatchObject({ code: 1 });
     expect(asLearner.output).toContain("ID_EXISTS");
     expect(asLearner.output).toContain(`parley demote ${id}`);
-    const nobody = await parley([
-      "add-server",
-      member,
-      "9",
-      `127.0.0.1:${await freePort()}`,
-      "--wait",
-      "1",
-    ]);
-    expect(nobody.code).not.toBe(0);
-    expect(nobody.output).toMatch(/no server answers .*--join/);
+    // A second allows one try, which a busy node may not answer in time.
+    const addNobody = ["add-server", member, "9", `127.0.0.1:${await freePort()}`, "--wait", "1"];
+    await expect
+      .poll(() => parley(addNobody), { timeout: 60_000 })
+      .toMatchObject({ code: 1, output: expect.stringMatching(/no server answers .*--join/) });
 
     // Restarted, a joined server finds its place again by itself.
     await stays.kill();

@@ -13,9 +13,9 @@ const EDITS: Readonly<
   "chat/src/state-version.ts": [
     [/export const STATE_VERSION = \w+;/, "export const STATE_VERSION = 1;"],
   ],
-  "chat/src/features/messages.ts": [
+  "chat/src/features/editing.ts": [
     ['write("edit", ', "Array.of("],
-    ["[send, edit, ", "[send, "],
+    ["[edit, ", "["],
   ],
   "protocol/src/generated/parley/v1/command.ts": [
     [

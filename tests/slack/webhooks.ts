@@ -1,8 +1,9 @@
 import { newSecret } from "@parley/client";
 import { IncomingWebhook } from "@slack/webhook";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
+import { startServer } from "../harness/running-server.ts";
 import type { Scene } from "./scene.ts";
-import { post, withBot } from "./workspace.ts";
+import { post, signedUp, withBot } from "./workspace.ts";
 
 export function webhookTests(scene: Scene): void {
   test("Slack's client posts a line as a plain message, and an attachment as a card", async () => {
@@ -84,6 +85,21 @@ export function webhookTests(scene: Scene): void {
       "404 no_service",
     );
     expect(await history()).toEqual([]);
+  });
+
+  test("P11: a sender that floods is told to come again, and others are served", async () => {
+    const server = await startServer("limits: {sends_per_second: 1, sends_burst: 50}");
+    const ann = await signedUp([server.address], "ann");
+    onTestFinished(() => ann.close().then(server.stop));
+    const [flooder, other] = [await withBot(ann, server.http), await withBot(ann, server.http)];
+    const answers = new Set<string>();
+    const flood = async () => {
+      while (!answers.has("503 ratelimited")) answers.add(await post(flooder.hook, { text: "a" }));
+    };
+    await Promise.all(Array.from({ length: 32 }, flood));
+    expect([...answers].sort()).toEqual(["200 ok", "503 ratelimited"]);
+    expect(await post(other.hook, { text: "a" })).toBe("200 ok");
+    await ann.send(flooder.roomId, "still here");
   });
 
   test("a webhook ends with its token, and a room's own with the room", async () => {

@@ -72,7 +72,7 @@ describe.skipIf(CHROMIUM === undefined)("bots", { timeout: 300_000, concurrent: 
     await app.stop();
     await composer(page).fill("/deploy again");
     await composer(page).press("Enter");
-    await page.getByText(`${bot.name} didn't answer.`).waitFor();
+    await page.getByText("The bot didn't answer.").waitFor();
     expect(complaints).toEqual([]);
   });
 

@@ -24,7 +24,7 @@ import type { Connected } from "../connect/connection.ts";
 import { inRoom, signedIn } from "../connect/kinds.ts";
 import { ownRoom } from "../connect/lookups.ts";
 import { fromOne } from "../framework/arguments.ts";
-import { argument, type Commands, flag, group, option } from "../framework/entry.ts";
+import { argument, type Commands, flag, option } from "../framework/entry.ts";
 import { printable, shortTime } from "../text/format.ts";
 import { typed } from "../text/json.ts";
 import { accountText } from "../text/people.ts";
@@ -57,14 +57,6 @@ const COMMANDS = option(
 );
 
 const BOT_COMMANDS: Commands = {
-  list: signedIn({
-    help: "list bots with their tokens",
-    isDefault: true,
-    async run(_, connected) {
-      printBots(connected, await listBots(connected), "No bots. `parley bots create` makes one.");
-    },
-  }),
-
   create: signedIn({
     help: "create a bot with its tokens",
     takes: {
@@ -175,7 +167,13 @@ const BOT_COMMANDS: Commands = {
 };
 
 export const commands: Commands = {
-  bots: group("create and manage bots (instance owner)", BOT_COMMANDS),
+  bots: signedIn({
+    help: "list bots, or create and manage them (instance owner)",
+    subcommands: BOT_COMMANDS,
+    async run(_, connected) {
+      printBots(connected, await listBots(connected), "No bots. `parley bots create` makes one.");
+    },
+  }),
 
   webhook: inRoom({
     help: "add a webhook to a room",

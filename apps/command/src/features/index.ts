@@ -43,7 +43,7 @@ export const FEATURES: Catalog<Feature> = {
     ["invite-link invite-links revoke-invite", () => import("./invites.ts")],
     ["update-room delete-room", () => import("./room-settings.ts")],
   ],
-  "Connect other tools": [["webhook webhooks bots", () => import("./bots.ts")]],
+  "Connect other tools": [["bots webhook webhooks", () => import("./bots.ts")]],
   "Manage the instance": [
     ["accounts", () => import("./accounts.ts")],
     ["registration", () => import("./registration.ts")],

@@ -51,7 +51,7 @@ export const englishProblems = {
   forInstanceOwner: "Only the server's owner can do that.",
   sealedHistory: "This room's owner left, so its earlier history stays private. Create a new room.",
   actionGone: "That button or command no longer works.",
-  appAway: "{named} didn't answer. Try again later.",
+  appAway: "The bot didn't answer. Try again later.",
   notIn: "You're not in this room. Join it or ask for an invite.",
   isNotIn: "{named} isn't in this room. Invite them first.",
   areIn: "They're already in this room.",
