@@ -142,7 +142,7 @@ describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
     const addNobody = ["add-server", member, "9", `127.0.0.1:${await freePort()}`, "--wait", "1"];
     await expect
       .poll(() => parley(addNobody), { timeout: 60_000 })
-      .toMatchObject({ code: 1, output: expect.stringMatching(/no server answers .*--join/) });
+      .toMatchObject({ code: 4, output: expect.stringMatching(/no server answers .*--join/) });
 
     // Restarted, a joined server finds its place again by itself.
     await stays.kill();
