@@ -73,6 +73,6 @@ function tuneForServing(): void {
   // flags it was made with.
   setFlagsFromString("--no-allocation-site-pretenuring");
   // The ring of recent events outlives the young heap. By default, V8 would collect the whole of a
-  // heap this small so often that a send is 3 % dearer.
+  // heap this small each time that it has grown a little.
   setFlagsFromString("--heap-growing-percent=200");
 }

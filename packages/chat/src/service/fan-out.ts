@@ -22,7 +22,7 @@ export const DEFAULT_FAN_OUT_LIMITS = {
   waitingEntriesMax: 10_000,
   waitingBytesMax: 32 * 1024 * 1024,
   ringBytesMax: 8 * 1024 * 1024,
-  /** A hidden tab's cursor can be half a minute old, and a crowd writes a hundred a second. */
+  /** A hidden tab's cursor can be half a minute old. This covers 250 entries a second. */
   ringEntriesMax: 8_000,
   /** One page of a catch-up from the chat file. */
   pageBytes: 256 * 1024,
