@@ -1,5 +1,6 @@
+import { request } from "node:http";
 import { addBotToken, BotScope, BotTokenKind } from "@parley/client";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import type { Scene } from "./scene.ts";
 import { APPROVAL, ephemeralsOf, post, withBot, wordOf } from "./workspace.ts";
 
@@ -140,6 +141,23 @@ export function webApiTests(scene: Scene): void {
     expect(await post(upload_url.replace(/\.e/, ".f"), "a")).toBe("404 expired_url");
     const large = web.files.getUploadURLExternal({ filename: "a", length: 50_000_000 });
     expect(await wordOf(large)).toBe("file_too_large");
+  });
+
+  test("P11: a bot whose uploads never end leaves room for another's", async () => {
+    const { ann, server } = scene;
+    const addressOf = async () => {
+      const { web } = await withBot(ann, server.http);
+      return (await web.files.getUploadURLExternal({ filename: "a", length: 1 })).upload_url ?? "";
+    };
+    const [slow, other] = [await addressOf(), await addressOf()];
+    const statuses: unknown[] = [];
+    for (let count = 0; count < 8; count += 1) {
+      const endless = request(slow, { method: "POST" }, (it) => statuses.push(it.statusCode));
+      endless.on("error", () => {}).write("a");
+      onTestFinished(() => void endless.destroy());
+    }
+    await expect.poll(() => statuses).toEqual([503, 503, 503, 503]);
+    expect(await post(other, "a")).toBe("200 ok");
   });
 
   test("a refusal is 200 with Slack's word, since its client repeats any other status", async () => {

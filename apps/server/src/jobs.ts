@@ -3,8 +3,8 @@ import type { JobFactory } from "@parley/node/job-host";
 import type { ClusterConfig, ServerNode } from "./config/load.ts";
 
 /**
- * The jobs that the configuration turns on. The others' files are not even loaded. `origin` is
- * where browsers and apps reach this node.
+ * The files of a job that the configuration turns off are not even loaded. `origin` is where
+ * browsers and apps reach this node.
  */
 export async function loadJobs(
   config: ClusterConfig,

@@ -18,8 +18,11 @@ import { roomToPostIn } from "./chat.ts";
 
 /** Each is held in memory whole, since its hash must be known before its first chunk (P11). */
 const UPLOADS_MAX = 8;
+/** So that one bot on a slow line leaves room for the others. */
+const UPLOADS_PER_BOT_MAX = 4;
 const STEP_MS = 10_000;
-let uploads = 0;
+/** The bot of each upload that is under way. */
+const uploaders: number[] = [];
 
 export const FILE_METHODS: Readonly<Record<string, Method>> = {
   async "files.getUploadURLExternal"(call) {
@@ -64,8 +67,12 @@ function forNextStep({ bots, caller }: Bot) {
 
 /** The bytes come as a form's file under any name, or as the body itself. */
 export async function takeUpload(exchange: Exchange, bot: Bot, fileId: string, name: string) {
-  if (uploads === UPLOADS_MAX) throw new SlackError("service_unavailable", "Too many uploads.", 1);
-  uploads += 1;
+  const { accountId } = bot.caller.identity;
+  const own = uploaders.filter((id) => id === accountId);
+  if (uploaders.length === UPLOADS_MAX || own.length === UPLOADS_PER_BOT_MAX) {
+    throw new SlackError("service_unavailable", "Too many uploads.", 1);
+  }
+  uploaders.push(accountId);
   try {
     const bytes = await bytesOf(await exchange.body(), exchange.request.headers["content-type"]);
     if (bytes.length > LIMITS.fileBytesMax) throw tooLarge();
@@ -78,7 +85,7 @@ export async function takeUpload(exchange: Exchange, bot: Bot, fileId: string, n
         .received;
     } while (offset < bytes.length);
   } finally {
-    uploads -= 1;
+    uploaders.splice(uploaders.indexOf(accountId), 1);
   }
 }
 
