@@ -16,6 +16,7 @@ export const TIMING = {
   /** Bounds on what a crowded node can ask of its clients: see `Pace`. */
   takeoverMsMax: 30_000,
   crowdPatienceMsMax: 3_000,
+  crowdDialPatienceMsMax: 8_000,
   /** A request unanswered for this long makes the client dial a second node. */
   unansweredMs: 700,
   /** The pause after a useless hedge. It doubles up to the maximum … */

@@ -135,12 +135,24 @@ test("while no node answers, a crowd spreads over twice the time, and then four 
   let lastMs = clock.monotonicMs();
   for (const node of cluster.nodes) node.kill();
   await clock.advance(60_000);
-  const halves = cluster.dials.slice(1, 5).map(({ atMs }) => {
+  const halves = cluster.dials.slice(1, 11).map(({ atMs }) => {
     const waitedMs = atMs - lastMs;
     lastMs = atMs;
-    return [8_000, 4_000, 2_000].find((halfMs) => waitedMs >= halfMs && waitedMs < 2 * halfMs);
+    return [8_000, 4_000, 2_000].find((halfMs) => waitedMs >= halfMs && waitedMs < 2 * halfMs) ?? 0;
   });
-  expect(halves).toEqual([2_000, 4_000, 8_000, 8_000]);
+  // In each turn, all three nodes refuse.
+  expect(halves).toEqual([2_000, 0, 0, 4_000, 0, 0, 8_000, 0, 0, 8_000]);
+});
+
+test("a client that dials a dead node in its turn goes on to a live one at once", async () => {
+  for (let seed = 0; seed < 10; seed += 1) {
+    const world = await quietWorld(seed);
+    world.client.setHidden(true);
+    await crowd(world);
+    for (const id of [1, 2]) world.node(id).kill();
+    await world.clock.advance(4_100);
+    expect(world.client.state).toMatchObject({ phase: "online", nodeId: 3 });
+  }
 });
 
 test("P11: no node can make its clients wait for more than 30 s", async () => {

@@ -231,7 +231,7 @@ export class Connection implements LinkListener {
   /** How long the node may take to open a link. It grows with the node's failures. */
   dialMs(address = ""): number {
     const growth = Math.min(TIMING.dialGrowthMax, 1 + this.#needs.book.failures(address) / 2);
-    return TIMING.dialMs * growth + this.pace.patienceMs;
+    return TIMING.dialMs * growth + this.pace.dialPatienceMs;
   }
 
   onOpen(link: Link): void {
@@ -277,6 +277,7 @@ export class Connection implements LinkListener {
     this.problem = problem;
     this.trouble = { kind, address: link.address };
     if (kind === "unauthenticated") this.#needs.signIn.refused(link.token);
+    if (kind === "refused" && link === this.link) this.pace.refused(link.address);
     if (link === hedging.link) hedging.failed(link, kind === "timeout");
     else this.dispatch(kind === "unauthenticated" || kind === "behind" ? "auth-rejected" : "lost");
   }
@@ -284,10 +285,12 @@ export class Connection implements LinkListener {
   #choose(): void {
     const { book, clock } = this.#needs;
     const wishes = { avoid: this.#address, preferLeader: this.#wishes.preferLeader === true };
-    const candidate = book.choose(clock.monotonicMs(), wishes);
+    const { refusedBy: except } = this.pace;
+    const hasTurn = except.size > 0 && this.trouble?.kind === "refused" && !book.allAmong(except);
+    const candidate = book.choose(clock.monotonicMs(), hasTurn ? { ...wishes, except } : wishes);
     if (candidate === undefined) return;
     this.#candidate = candidate.address;
-    const waitMs = Math.max(candidate.waitMs, this.pace.drawWaitMs());
+    const waitMs = Math.max(candidate.waitMs, hasTurn ? 0 : this.pace.drawWaitMs());
     if (waitMs === 0) this.dispatch("due");
     else this.#stateAlarm.set(waitMs, () => this.dispatch("due"));
   }

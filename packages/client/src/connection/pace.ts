@@ -5,7 +5,7 @@ import type { Random } from "../ports.ts";
 import { TIMING } from "../timing.ts";
 import type { OwnFocus } from "./own-focus.ts";
 
-/** Each failed dial doubles the time over which the crowd spreads, up to this factor. */
+/** Each failed turn doubles the time over which the crowd spreads, up to this factor. */
 const WIDENING_MAX = 4;
 /** What each sign of life keeps of a larger crowd. A node that has just started knows of none. */
 const CROWD_KEPT = 0.9;
@@ -15,11 +15,13 @@ export class Pace {
   readonly #focus: Pick<OwnFocus, "current">;
   /** The application waits for a node, so the client skips its turn. */
   isHurried = false;
+  /** The nodes that have refused this turn's dials. That cost them nothing, so the turn goes on. */
+  readonly refusedBy = new Set<string>();
   #takeoverMs = 0;
   /** The same for the largest crowd of late. */
   #crowdMs = 0;
   /** Since the client was last online. */
-  #dials = 0;
+  #turns = 0;
 
   constructor(random: Random, focus: Pick<OwnFocus, "current">) {
     this.#random = random;
@@ -35,22 +37,33 @@ export class Pace {
   }
 
   dialled(): void {
-    this.#dials += 1;
+    if (this.refusedBy.size === 0) this.#turns += 1;
+  }
+
+  refused(address: string): void {
+    if (this.#takeoverMs > 0) this.refusedBy.add(address);
   }
 
   online(): void {
     this.isHurried = false;
-    this.#dials = 0;
+    this.#turns = 0;
+    this.refusedBy.clear();
   }
 
-  /** How much longer than usual a dial or a call may take before another node is tried. */
+  /** How much longer than usual a dial may take. It may stand in line behind the whole crowd. */
+  get dialPatienceMs(): number {
+    return Math.min(this.#crowdMs, TIMING.crowdDialPatienceMsMax);
+  }
+
+  /** How much longer than usual a call may take before another node is tried. */
   get patienceMs(): number {
     return Math.min(this.#crowdMs / 2, TIMING.crowdPatienceMsMax);
   }
 
-  /** How long to wait before the next dial. If one has failed, other nodes' crowds may come too. */
+  /** How long to wait for the next turn. If one has failed, other nodes' crowds may come too. */
   drawWaitMs(): number {
-    const spreadMs = this.#takeoverMs * Math.min(2 ** this.#dials, WIDENING_MAX);
+    this.refusedBy.clear();
+    const spreadMs = this.#takeoverMs * Math.min(2 ** this.#turns, WIDENING_MAX);
     const halfMs = Math.floor(Math.min(spreadMs, TIMING.takeoverMsMax) / 2);
     if (halfMs === 0 || this.isHurried) return 0;
     return this.#random.int(halfMs) + (this.#focus.current?.hidden ? halfMs : 0);
