@@ -205,6 +205,8 @@ export interface RawNodeApi {
   step(message: Message): StepResult;
   /** Start an election now (a pre-election, with `preVote`). */
   campaign(): void;
+  /** A candidate repeats its unanswered requests, so that a lost one costs no election timeout. */
+  retryVotes(): void;
   /** `forgetLeader` and then `campaign`: the application knows that the leader is dead. */
   preCampaign(): void;
   /** Append one entry for each payload, all or none. */

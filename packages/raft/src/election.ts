@@ -10,7 +10,7 @@ import { broadcastAppend } from "./replication.ts";
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from "./roles.ts";
 import type { RaftState } from "./state.ts";
 import { hex } from "./state.ts";
-import type { Message, MessageType } from "./types.ts";
+import type { Message, MessageType, NodeId } from "./types.ts";
 import { NO_BYTES, NONE } from "./types.ts";
 
 export type CampaignKind =
@@ -58,15 +58,27 @@ export function electionKind(r: RaftState): CampaignKind {
 }
 
 function campaign(r: RaftState, kind: CampaignKind): void {
-  const pre = kind === "pre-election";
-  if (pre) becomePreCandidate(r);
+  if (kind === "pre-election") becomePreCandidate(r);
   else becomeCandidate(r);
+  requestVotes(r, kind, jointVoters(r.tracker.voters));
+}
+
+/** Asks those again who have not answered this campaign (paper, 5.1). */
+export function retryVotes(r: RaftState): void {
+  if (r.state !== "StatePreCandidate" && r.state !== "StateCandidate") return;
+  const isSilent = (id: NodeId): boolean => id !== r.id && !r.tracker.hasVoted(id);
+  const kind = r.state === "StatePreCandidate" ? "pre-election" : "election";
+  requestVotes(r, kind, jointVoters(r.tracker.voters).filter(isSilent));
+}
+
+function requestVotes(r: RaftState, kind: CampaignKind, voters: readonly NodeId[]): void {
+  const pre = kind === "pre-election";
   // A pre-vote is about the term to come.
   const term = pre ? r.term + 1 : r.term;
   const type = pre ? "MsgPreVote" : "MsgVote";
   const last = r.log.lastEntryId();
   const context = pre ? commitContext(r) : kind === "transfer" ? TRANSFER_MARK : NO_BYTES;
-  for (const to of jointVoters(r.tracker.voters)) {
+  for (const to of voters) {
     if (to === r.id) {
       // Its own vote counts as soon as it is durable.
       r.send({ type: voteResponse(type), to, term });

@@ -11,7 +11,7 @@ import type {
   StepResult,
 } from "./api.ts";
 import { encodeConfChange } from "./confchange-codec.ts";
-import { electionKind, hup } from "./election.ts";
+import { electionKind, hup, retryVotes } from "./election.ts";
 import { makeEntry } from "./entry.ts";
 import { forgetLeader, forwardRead, forwardTransfer, restoreEntries } from "./follower.ts";
 import { assert } from "./invariant.ts";
@@ -136,6 +136,10 @@ export class RawNode implements RawNodeApi {
 
   campaign(): void {
     hup(this.#r, electionKind(this.#r));
+  }
+
+  retryVotes(): void {
+    retryVotes(this.#r);
   }
 
   preCampaign(): void {

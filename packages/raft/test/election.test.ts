@@ -50,6 +50,22 @@ describe("an election (5.2)", () => {
     expect(world.node(1).lead).toBe(2);
   });
 
+  it.each([false, true])("goes on after a lost request (pre-vote: %s)", (preVote) => {
+    const world = new World({ size: 5, voters: [1, 2, 3, 4, 5], config: { preVote } });
+    const { term } = world.node(1);
+    world.reaches = (_, to) => to <= 2;
+    world.node(1).campaign();
+    expect(world.settle().leaders()).toEqual([]);
+    world.reaches = (_, to) => to <= 3;
+    for (const id of [1, 2]) {
+      world.node(id).retryVotes();
+      world.ready(world.member(id));
+    }
+    expect(world.network.map(({ to }) => to)).toEqual([3, 4, 5]);
+    expect(world.settle().leaders()).toEqual([1]);
+    expect(world.node(1).term).toBe(term + 1);
+  });
+
   it("is not begun by who hears from a leader in time", () => {
     const world = new World(three).elect(1);
     for (let i = 0; i < 20; i++) world.tick(1).tick(2).tick(3).settle();

@@ -89,6 +89,7 @@ const ACTIONS: readonly [number, Action][] = [
   ],
   [2, (_w, m) => m.node?.campaign()],
   [1, (_w, m) => m.node?.preCampaign()],
+  [1, (_w, m) => m.node?.retryVotes()],
   [1, (_w, m, n) => m.node?.transferLeader(1 + (n % SIZE))],
   [1, (w, m, n) => w.crash(m, n % 4)],
   [3, (w, m) => w.restart(m)],

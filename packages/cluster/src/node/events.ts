@@ -85,7 +85,7 @@ function doChores(node: RunningNode): void {
     node.configChanges.tick();
     node.leadership.spareDisk();
     node.preferred.tick(node.leadership.priority);
-  }
+  } else if (node.raft.lead === 0) node.driver.run(() => node.raft.retryVotes());
   node.joinRequests.answerAll(false);
   node.frames.gossip();
   node.application.gossip.tell();
