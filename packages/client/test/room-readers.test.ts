@@ -80,11 +80,15 @@ test("what is told moves them forward only, and the list stays the same object w
   expect(loads()).toBe(1);
 });
 
-test("somebody of whom nothing was known is looked up", async () => {
+test("a member's first receipt needs no load, but somebody unknown is looked up", async () => {
   const { read, isTold, now, loads } = await looking();
   read.set(CLEO, 4);
   await isTold({ accountId: CLEO.id, seq: 4 });
   expect(now()).toBe("ben 3, cleo 4");
+  expect(loads()).toBe(1);
+  read.set({ ...ALICE, id: 10, username: "dan" }, 2);
+  await isTold({ accountId: 10, seq: 2 });
+  expect(now()).toBe("ben 3, cleo 4, dan 2");
   expect(loads()).toBe(2);
 });
 

@@ -5,6 +5,7 @@ import {
   type Command,
   encode,
   joinBytes,
+  type MarkReadRequest,
   OPERATIONS,
   type OperationName,
   ParleyError,
@@ -111,6 +112,17 @@ export class Dispatcher implements AskedNode {
       const command = commandOf("send", draft, actor);
       this.#rate.take(actor.accountId);
       this.#parts.writes.propose(command, caller, answer);
+    } catch (cause) {
+      answer.reject(ParleyError.from(cause));
+    }
+  }
+
+  /** The same for a read mark. After a promise, its answer would miss the frame of its event. */
+  markRead(request: MarkReadRequest, caller: Caller, answer: Answer): void {
+    try {
+      const actor = this.#actorOf(caller, "markRead", request);
+      const requestId = request.requestId && this.requestId(request.requestId);
+      this.#parts.writes.propose(commandOf("markRead", request, actor, requestId), caller, answer);
     } catch (cause) {
       answer.reject(ParleyError.from(cause));
     }

@@ -188,6 +188,18 @@ test("read marks are proposed together, before their session's next write, and a
   expect(await proposed(HELD_MS_MAX)).toEqual(["markRead", "markRead"]);
 });
 
+test("a read mark's answer and its event share a frame", async () => {
+  const { newRoom, arrive, say, forget } = await office();
+  const roomId = await newRoom("ours");
+  const ann = await arrive([roomId], {});
+  await say(roomId);
+  await forget(ann);
+  await ann.call("markRead", { roomId, seq: 1 });
+  expect(others(ann).map(({ replies, events }) => [replies.length, events.length])).toEqual([
+    [1, 1],
+  ]);
+});
+
 test("P11: a focus on too many rooms ends the session", async () => {
   const { arrive } = await office();
   const roomIds = Array.from({ length: LIMITS.focusRoomsMax + 1 }, (_, at) => at + 1);

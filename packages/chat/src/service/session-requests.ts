@@ -17,7 +17,7 @@ import type { Answer } from "./writes.ts";
 
 const RETRY_AFTER_MS = 200;
 
-export type RequestRunner = Pick<Dispatcher, "execute" | "send" | "refused">;
+export type RequestRunner = Pick<Dispatcher, "execute" | "send" | "markRead" | "refused">;
 
 export class SessionRequests implements MarkHolder {
   readonly #dispatcher: RequestRunner;
@@ -72,7 +72,7 @@ export class SessionRequests implements MarkHolder {
       );
     if (kind === "read") this.#reads.add(run);
     else if (op.$case === "markRead" && markBatches !== undefined) {
-      this.#marks.push(run);
+      this.#marks.push(() => this.#dispatcher.markRead(op.value, caller, reply));
       markBatches.add(this);
     } else {
       this.releaseMarks();

@@ -106,11 +106,16 @@ export class RoomReaders extends View {
       moved.delete(reader.accountId);
       return seq > reader.seq ? { ...reader, seq } : reader;
     });
+    moved.delete(this.#client.state.account?.id ?? 0);
+    for (const { id: accountId, username } of room.members ?? []) {
+      const seq = moved.get(accountId);
+      if (seq !== undefined) readers.push({ accountId, username, seq });
+      moved.delete(accountId);
+    }
     if (readers.some((reader, at) => reader !== room.readers[at])) {
       room.readers = readers;
       this.changed();
     }
-    moved.delete(this.#client.state.account?.id ?? 0);
     // Their name is not known here.
     if (moved.size > 0) void this.#load(roomId, room);
   }
