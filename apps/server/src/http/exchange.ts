@@ -1,6 +1,5 @@
 // One request and its answer, as a route sees them, within the route's bounds (P11).
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { buffer } from "node:stream/consumers";
 
 /** How long a client that is still sending may take to read that it was refused. */
 const LINGER_MS = 2_000;
@@ -82,8 +81,8 @@ export class Exchange {
   }
 
   /** The whole body. Rejects with an `HttpError` if it is too long or too slow. */
-  body(): Promise<Buffer> {
-    return buffer(this.chunks());
+  async body(): Promise<Buffer> {
+    return Buffer.concat(await Array.fromAsync(this.chunks()));
   }
 
   /** The body as it arrives, for one that is too large for memory. Throws as `body` does. */
