@@ -19,6 +19,8 @@ export const TIMING = {
   crowdDialPatienceMsMax: 8_000,
   /** A request unanswered for this long makes the client dial a second node. */
   unansweredMs: 700,
+  /** A timer that is this late shows that the client itself was stalled. */
+  stalledMs: 200,
   /** The pause after a useless hedge. It doubles up to the maximum … */
   hedgePauseMsMin: 1_000,
   hedgePauseMsMax: 8_000,

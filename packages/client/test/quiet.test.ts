@@ -183,3 +183,15 @@ test("that patience fades slowly when a node tells of no crowd, as one does that
   }
   expect(worlds.map(hedgedAtMs)).toEqual([2_500, 700]);
 });
+
+test("a client that was stalled has time to read its answer before it dials a second node", async () => {
+  const { client, clock, cluster } = await quietWorld();
+  void client.call("listRooms").catch(() => {});
+  await clock.advance(600);
+  const punctualMs = clock.monotonicMs.bind(clock);
+  clock.monotonicMs = () => punctualMs() + 1_000;
+  await clock.advance(250);
+  expect(cluster.dials).toHaveLength(1);
+  await clock.advance(100);
+  expect(cluster.dials).toHaveLength(2);
+});

@@ -29,6 +29,8 @@ export interface HttpParts {
 /** Room beyond `connectionsMax`. */
 const PROBE_CONNECTIONS = 128;
 const HEADERS_TIMEOUT_MS = 5_000;
+/** A client in a crowd waits almost as long. A handshake that is ended sooner is only repeated. */
+const HANDSHAKE_TIMEOUT_MS = 10_000;
 
 const SERVER_OPTIONS = {
   maxHeaderSize: 16 * 1024,
@@ -74,7 +76,7 @@ export class HttpServer<Parts> {
       this.#server = createServer(options);
     } else {
       // No client certificate is requested: a browser would prompt its user.
-      const secure = { ...options, handshakeTimeout: HEADERS_TIMEOUT_MS, ...tls.contextOptions };
+      const secure = { ...options, handshakeTimeout: HANDSHAKE_TIMEOUT_MS, ...tls.contextOptions };
       const server = createHttpsServer(secure);
       tls.onChange((changed) => server.setSecureContext(changed));
       this.#server = server;

@@ -16,7 +16,7 @@ export const DEFAULT_TUNING = {
   sessionsMax: 20_000,
   /** So many sessions may all move to other nodes at once, */
   sessionsMovingAtOnce: 100,
-  /** and each further one is given so long. Most of its cost is the TLS handshake. */
+  /** and each further one is given at least so long. Most of its cost is the TLS handshake. */
   takeoverMsPerSession: 5,
   /** A fixed lifetime of sign-ins. 0 = use prolongs them, as the next three say. */
   tokenTtlMs: 0,

@@ -9,12 +9,16 @@ const CONNECTIONS_PER_PAUSE_MS = 6;
 /** A slow or busy machine also pauses for so many times as long as the writing took. */
 const PAUSE_PER_WRITING = 2;
 export const PAUSE_MS_MAX = 150;
+/** `frameMs` is a moving average over about so many frames. */
+const FRAMES_AVERAGED = 4_096;
 
 export interface Flushable {
   flush(): void;
 }
 
 export class FlushScheduler {
+  /** How long a frame takes to write. It shows how slow or busy the machine is. */
+  frameMs = 0;
   readonly #clock: Clock;
   readonly #urgent = new Set<Flushable>();
   readonly #bulk = new Set<Flushable>();
@@ -60,10 +64,14 @@ export class FlushScheduler {
   #slice(items: Set<Flushable>): void {
     if (items.size === 0) return;
     const startedMs = this.#clock.monotonicMs();
+    let spentMs = 0;
     for (const item of items) {
       this.remove(item);
       item.flush();
-      if (this.#clock.monotonicMs() - startedMs >= SLICE_MS) break;
+      const tookMs = this.#clock.monotonicMs() - startedMs - spentMs;
+      this.frameMs += (tookMs - this.frameMs) / FRAMES_AVERAGED;
+      spentMs += tookMs;
+      if (spentMs >= SLICE_MS) break;
     }
     if (items.size > 0) this.#schedule();
   }

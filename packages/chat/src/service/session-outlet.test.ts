@@ -1,7 +1,10 @@
 import { type Focus, LIMITS, RoomVisibility } from "@parley/protocol";
+import { VirtualClock } from "@parley/sim";
 import { expect, test, vi } from "vitest";
 import { type TestClient, World } from "../../test/support/server-world.ts";
+import { FlushScheduler } from "./flush-scheduler.ts";
 import { HELD_MS_MAX } from "./mark-batches.ts";
+import { SessionRegistry } from "./session-registry.ts";
 
 const visibility = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
 let sent = 0;
@@ -217,4 +220,29 @@ test("a node with many sessions tells them how long the others need to take them
     255,
   ]);
   expect(unasked(first).at(-1)?.pong?.takeoverMs).toBe(255);
+});
+
+test.each([
+  { frameMs: 0.01, eachMs: 5 },
+  { frameMs: 0.1, eachMs: 10 },
+  { frameMs: 3, eachMs: 20 },
+])("a node whose frames take $frameMs ms asks for $eachMs ms a session", async (row) => {
+  const clock = new VirtualClock();
+  let writingMs = 0;
+  const flushScheduler = new FlushScheduler({
+    wallMs: () => clock.wallMs(),
+    monotonicMs: () => clock.monotonicMs() + writingMs,
+    after: (ms, action) => clock.after(ms, action),
+  });
+  const flush = () => {
+    writingMs += row.frameMs;
+  };
+  for (let frame = 0; frame < 20_000; frame += 1) {
+    flushScheduler.add({ flush });
+    flushScheduler.flush();
+  }
+  // So one session counts as waiting.
+  const tuning = { sessionsMax: 1, sessionsMovingAtOnce: -1, takeoverMsPerSession: 5 };
+  const registry = new SessionRegistry(clock, flushScheduler, tuning, () => ({ nodes: [] }));
+  expect(registry.takeoverMs).toBe(row.eachMs);
 });

@@ -14,6 +14,10 @@ const HELLO_MS_MAX = 10_000;
 const CURSOR_MS_MIN = 500;
 const CURSOR_MS_PER_SESSION = 0.5;
 const RETRY_AFTER_MS = 1_000;
+/** Taking over a session, with its handshake, costs a node about as much as so many frames. */
+const FRAMES_PER_TAKEOVER = 100;
+/** For each session. A process that was suspended in a write has measured far more. */
+const TAKEOVER_MS_MAX = 20;
 
 type Tuning = Pick<NodeTuning, "sessionsMax" | "sessionsMovingAtOnce" | "takeoverMsPerSession">;
 
@@ -64,7 +68,9 @@ export class SessionRegistry {
   get takeoverMs(): number | undefined {
     const { sessionsMovingAtOnce, takeoverMsPerSession } = this.#tuning;
     const waiting = this.#sessions.size - sessionsMovingAtOnce;
-    return waiting > 0 ? waiting * takeoverMsPerSession : undefined;
+    const measuredMs = FRAMES_PER_TAKEOVER * this.#flushScheduler.frameMs;
+    const eachMs = Math.max(takeoverMsPerSession, Math.min(measuredMs, TAKEOVER_MS_MAX));
+    return waiting > 0 ? Math.ceil(waiting * eachMs) : undefined;
   }
 
   /** Why no further session is taken; undefined = there is room. */
