@@ -40,7 +40,7 @@ const FLAGS = {
   seconds: { type: "string" },
   failovers: { type: "string", default: "20" },
   people: { type: "string", default: "2000" },
-  sizes: { type: "string", default: "200,2000,3500" },
+  sizes: { type: "string", default: "200,2000,4000" },
   sessions: { type: "string", default: "1000" },
   messages: { type: "string", default: "10000000" },
 } as const;

@@ -1,6 +1,7 @@
 // One round of the crowd: people arrive, work and rest. Then they lose their leader, and all nodes.
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
 import { total, type Usage, watchCpu } from "../cpu.ts";
 import { latencyOf, within } from "../load.ts";
 import type { Options } from "../options.ts";
@@ -50,6 +51,7 @@ export function boundsOf(people: number): Figures & Record<Wait, number> {
 /** Throws only if the servers don't start. They run for this round alone. */
 export async function playRound(side: Side, size: Size): Promise<Figures> {
   checkOpenFiles(size.people);
+  collectSeldom();
   // The servers go first. So they, not this process, hold the ports of closed connections.
   await using crowd = new Crowd();
   await using servers = new Servers();
@@ -190,6 +192,15 @@ function busiestThreadPercent(usages: readonly Usage[]): number {
 
 function residentMiB(pid: number): number {
   return Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]) / 1_024;
+}
+
+/**
+ * Real tabs have a heap each. Here, the buffers of new connections would have V8 collect the heap
+ * of all people again and again, just when a failover needs the cores.
+ */
+function collectSeldom(): void {
+  setFlagsFromString("--external-memory-accounted-in-global-limit");
+  setFlagsFromString("--heap-growing-percent=300");
 }
 
 /** Node has raised its limit as far as it may, and the servers inherit that. */
