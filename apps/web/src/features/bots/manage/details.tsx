@@ -90,7 +90,7 @@ export function BotDetails(props: Props) {
 function TokenRow({ token, run }: { readonly token: BotToken; readonly run: Run }) {
   const { client } = useChat();
   const room = useRooms().rooms.find(({ id }) => id === token.roomId);
-  const facts = [...token.scopes.map((scope) => SCOPES.get(scope)), room && `#${room.name}`];
+  const reach = room ? `#${room.name}` : token.scopes.map((scope) => SCOPES.get(scope)).join(", ");
   const revoke = async () =>
     (await confirm(REVOKING)) &&
     run(() => client.call("revokeBotToken", { tokenId: token.id }), t("bot.revoked"));
@@ -98,7 +98,7 @@ function TokenRow({ token, run }: { readonly token: BotToken; readonly run: Run 
     <li>
       <span className="person">
         <b>{KINDS.get(token.kind)}</b>
-        <small>{[...facts, lastUse([token])].filter(Boolean).join(", ")}</small>
+        <small>{[reach, lastUse([token])].filter(Boolean).join(" · ")}</small>
       </span>
       <QuietButton className="quiet danger" label={t("bot.revoke")} onClick={revoke} />
     </li>
@@ -146,7 +146,7 @@ function NewToken({ account, run }: Props) {
                 type="checkbox"
                 checked={scopes.includes(scope)}
                 onChange={() => toggle(scope)}
-              />{" "}
+              />
               {name}
             </label>
           ))}

@@ -60,7 +60,12 @@ export function BotsDialog({ onClose }: DialogProps) {
     <Modal title={title} className="wide bots" onClose={onClose}>
       {opened?.account ? (
         <>
-          <QuietButton icon="back" label={t("bot.back")} onClick={() => setOpenId(undefined)} />
+          <QuietButton
+            className="quiet to-all"
+            icon="back"
+            label={t("bot.back")}
+            onClick={() => setOpenId(undefined)}
+          />
           <BotDetails bot={opened} account={opened.account} run={run} />
         </>
       ) : (
