@@ -82,7 +82,9 @@ export class Exchange {
 
   /** The whole body. Rejects with an `HttpError` if it is too long or too slow. */
   async body(): Promise<Buffer> {
-    return Buffer.concat(await Array.fromAsync(this.chunks()));
+    const chunks: Buffer[] = [];
+    for await (const chunk of this.chunks()) chunks.push(chunk);
+    return Buffer.concat(chunks);
   }
 
   /** The body as it arrives, for one that is too large for memory. Throws as `body` does. */
