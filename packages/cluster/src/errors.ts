@@ -60,3 +60,8 @@ export function cancelled(): ParleyError {
 export function detailOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+export function farBehind(): ParleyError {
+  const message = "this node is far behind and still catching up; use another one";
+  return new ParleyError("NOT_READY", message, { retryAfterMs: 100 });
+}

@@ -1,5 +1,6 @@
 // P11 on the peer stream: strangers, and greeted peers that send what no correct peer does.
 // Plausible lies, such as a second vote, are out of scope: Raft tolerates crashes, not lies.
+import { randomUUIDv7 } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
 import {
   BootstrapRecord,
@@ -60,7 +61,11 @@ async function unharmed(): Promise<void> {
   expect(cluster.fatal).toEqual([]);
   for (const { id } of cluster.configured) {
     sent += 1;
-    const request = { username: `user-${sent}`, password: "correct horse" };
+    const request = {
+      username: `user-${sent}`,
+      password: "correct horse",
+      requestId: randomUUIDv7(),
+    };
     const bytes = RegisterRequest.encode(messageOf(RegisterRequest, request)).finish();
     await register(id, bytes);
   }
@@ -75,7 +80,7 @@ async function register(id: number, request: Uint8Array): Promise<void> {
       return;
     } catch (error) {
       const { reason, retryAfterMs } = ParleyError.from(error);
-      if (reason !== "NOT_READY") throw error;
+      if (reason !== "NOT_READY" && reason !== "OUTCOME_UNKNOWN") throw error;
       await setTimeout(retryAfterMs);
     }
   }

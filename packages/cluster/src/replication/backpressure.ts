@@ -2,7 +2,7 @@
 import { ParleyError } from "@parley/protocol";
 import type { RawNode } from "@parley/raft";
 import type { ClusterTuning } from "../config.ts";
-import { shuttingDown } from "../errors.ts";
+import { farBehind, shuttingDown } from "../errors.ts";
 import type { Members } from "../membership/members.ts";
 import { voterIds } from "../membership/membership.ts";
 import type { ClusterPorts, Logger, MonotonicClock } from "../ports.ts";
@@ -40,9 +40,7 @@ export class Backpressure {
 
   forClients(): ParleyError | undefined {
     if (this.#node.isStopping) return shuttingDown();
-    if (!this.progress.isStuck) return this.#lackOfRoom();
-    const message = "this node is far behind and still catching up; use another one";
-    return new ParleyError("NOT_READY", message, { retryAfterMs: 100 });
+    return this.progress.isStuck ? farBehind() : this.#lackOfRoom();
   }
 
   /** NOT_LEADER makes a follower keep the write for the next leader. */

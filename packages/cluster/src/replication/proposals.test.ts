@@ -71,6 +71,15 @@ test("P3: a later write waits behind one that waits, also when the link is back 
   expect(one.flush()).toEqual([1, 2]);
 });
 
+test("a node that is stuck blames itself, not the majority", () => {
+  const one = new Follower();
+  one.propose();
+  one.isLinkUp = false;
+  one.propose();
+  one.proposals.giveUp();
+  expect(one.outcomes).toEqual(["OUTCOME_UNKNOWN", "NOT_READY"]);
+});
+
 test("P2, P3: a new leader gets all that is unanswered, once and in order", () => {
   const one = new Follower();
   one.propose();

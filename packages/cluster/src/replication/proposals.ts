@@ -16,7 +16,7 @@ import {
   renewed,
 } from "@parley/protocol";
 import type { RawNode } from "@parley/raft";
-import { cancelled, shuttingDown } from "../errors.ts";
+import { cancelled, farBehind, shuttingDown } from "../errors.ts";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
 import type { ClusterPorts, LogPosition, MonotonicClock } from "../ports.ts";
 import type { Proposer } from "../state-machine.ts";
@@ -302,7 +302,7 @@ export class Proposals {
 
   /** This node will not see for a while what becomes of its writes: their clients ask elsewhere. */
   giveUp(): void {
-    this.#fail(overdue);
+    this.#fail((write) => (mayBeLogged(write) ? overdue(write) : farBehind()));
   }
 
   close(): void {
@@ -333,8 +333,12 @@ function batchesOf<T extends ForwardRequest>(all: readonly T[]): T[][] {
   return batches;
 }
 
-function overdue({ isInDoubt, stage }: Write): ParleyError {
-  if (isInDoubt || stage !== "queued") {
+function mayBeLogged({ isInDoubt, stage }: Write): boolean {
+  return isInDoubt || stage !== "queued";
+}
+
+function overdue(write: Write): ParleyError {
+  if (mayBeLogged(write)) {
     const message = "the write was not confirmed in time; retry it with the same id";
     return new ParleyError("OUTCOME_UNKNOWN", message, { retryAfterMs: 50 });
   }
