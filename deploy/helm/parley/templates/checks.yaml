@@ -54,8 +54,10 @@
     {{- if and $isOld (or $hasReplicas (lt $voters $size)) }}
       {{- fail (printf "The pods are still those of an older manifest. Roll the chart out with voters=%d and no read replicas first, and change the numbers afterwards." $size) }}
     {{- end }}
+    {{- /* A pod that is being deleted still shows as ready for a while. */}}
+    {{- $stays := and (le $id $staying) (not .metadata.deletionTimestamp) }}
     {{- range .status.conditions }}
-      {{- if and (le $id $staying) (eq .type "Ready") (eq .status "True") }}
+      {{- if and $stays (eq .type "Ready") (eq .status "True") }}
         {{- /* A rollout goes downwards. It waits for the pods above, but not for those below. */}}
         {{- $others := add $ready (sub $staying $id) }}
         {{- $isRisky = or $isRisky (le (mul 2 $others) $staying) }}
