@@ -64,6 +64,11 @@ async function answer({ page, day, expect, item, message, target, tap, write }: 
   const bar = await page.locator(".phone-bar").boundingBox();
   const bottomOfField = () => composer(page).evaluate((it) => it.getBoundingClientRect().bottom);
   await expect.poll(bottomOfField).toBeLessThan(bar?.y ?? 0);
+  // The keyboard comes up.
+  const { width, height } = DEVICE.viewport;
+  await page.setViewportSize({ width, height: height - 300 });
+  await expect.poll(bottomOfField).toBeLessThan((bar?.y ?? 0) - 300);
+  await page.setViewportSize(DEVICE.viewport);
   await hasNoViolations(page, "an answer in place");
   await item("review the migration").tap();
   await target.getByText("review the migration").waitFor();

@@ -54,10 +54,15 @@ export function Answer({ room, threadRootSeq, above, quoted, run, onSent, onClos
     onClose();
   };
   const unsent = useOutbox().filter(isHere);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: each answer pushes the field down
+  // Each answer pushes the field down, and a banner or a phone's keyboard shortens the list.
   useEffect(() => {
-    field.current?.closest(".composer")?.scrollIntoView({ block: "nearest" });
-  }, [sent.length, unsent.length]);
+    const around = (selector: string) => field.current?.closest(selector);
+    const sizes = new ResizeObserver(() =>
+      around(".composer")?.scrollIntoView({ block: "nearest" }),
+    );
+    for (const box of [around(".answer"), around(".feed, .catch-up")]) box && sizes.observe(box);
+    return () => sizes.disconnect();
+  }, []);
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the key comes from the field inside
     <div className="answer" onKeyDown={onKey}>
