@@ -10,8 +10,8 @@ const BROWSER = "tests/browser/**/*.test.ts";
 const WORLDS = "packages/sim/test/{determinism,mutants,seeds}.test.ts";
 /** They change the environment of their process. */
 const PLATFORM = "packages/platform/src/*.test.ts";
-/** One overloads the machine on purpose. The other watches how long the page is busy. */
-const ALONE = ["tests/e2e/busy-machine.test.ts", "tests/browser/far-too-much.test.ts"];
+/** Two fill the machine on purpose. The third watches how long the page is busy. */
+const ALONE = ["tests/e2e/{busy-machine,people}.test.ts", "tests/browser/far-too-much.test.ts"];
 
 const BRIEF_PROPERTIES = "tests/harness/brief-properties.ts";
 const WITH_BROWSER = {
