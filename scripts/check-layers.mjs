@@ -22,7 +22,7 @@ const LAYERS = {
     "node:*",
   ],
   "packages/client": ["@parley/protocol"],
-  "packages/sim": ["@parley/*", "node:*"],
+  "packages/sim": ["@parley/*", "node:*", "otpauth"],
   "packages/platform": ["@parley/store/files", "node:*", "picocolors"],
   "apps/server": [
     "@parley/chat",
@@ -44,6 +44,9 @@ const LAYERS = {
     "htmlparser2",
     "image-size",
     "ipaddr.js",
+    "jose",
+    "nodemailer",
+    "openid-client",
     "pino",
     "prom-client",
     "rou3",
@@ -100,11 +103,13 @@ const LAYERS = {
     "highlight.js",
     "image-size",
     "lowlight",
+    "uqr",
   ],
 };
 
 /** Files that may import more: the chat's server, and the client's adapters to a platform. */
 const EXTRA_IMPORTS = {
+  "packages/chat/src/service/seals": ["node:crypto", "otpauth"],
   "packages/chat/src/service/": ["@parley/cluster"],
   "packages/chat/src/features/avatars": ["image-size/*"],
   "packages/chat/src/search/segments": ["node:zlib"],

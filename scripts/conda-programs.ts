@@ -50,4 +50,6 @@ export const KUBERNETES = new Environment(
 
 export const SLACK_CLIENTS = new Environment("slack", ["gitea", "slack-sdk"], ["gitea", "python"]);
 
-if (import.meta.main) for (const one of [KUBERNETES, SLACK_CLIENTS]) one.install();
+export const MAILPIT = new Environment("mailpit", ["mailpit"], ["mailpit"]);
+
+if (import.meta.main) for (const one of [KUBERNETES, SLACK_CLIENTS, MAILPIT]) one.install();

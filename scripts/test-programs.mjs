@@ -13,7 +13,9 @@ if (process.argv.includes("--all")) {
     { name: "nginx", package: "nginx-light" },
     ...["caddy", "docker-compose", "iptables", "mmdebstrap", "runc", "podman"].map(namedAlike),
     ...["aardvark-dns", "netavark", "prometheus", "faketime", "age", "memcached"].map(namedAlike),
-    ...["firefox-esr", "prometheus-alertmanager", "apprise"].map(namedAlike),
+    ...["firefox-esr", "prometheus-alertmanager", "apprise", "glewlwyd", "oathtool"].map(
+      namedAlike,
+    ),
     { name: "WebKitWebDriver", package: "webkit2gtk-driver" },
     { name: "Xvfb", package: "xvfb" },
     { name: "swift/proxy", package: "python3-swift" },
@@ -21,7 +23,14 @@ if (process.argv.includes("--all")) {
   );
 }
 /** Tests start their own. Debian's must not start, now or at the next boot. */
-const SERVICES = ["nginx", "caddy", "prometheus", "prometheus-alertmanager", "memcached"];
+const SERVICES = [
+  "nginx",
+  "caddy",
+  "prometheus",
+  "prometheus-alertmanager",
+  "memcached",
+  "glewlwyd",
+];
 const POLICY = "/usr/sbin/policy-rc.d";
 
 const folders = [

@@ -167,8 +167,8 @@ export default defineConfig({
             { name: "texts", test: /\/(?:later-texts|problems)\.ts$/ },
             { name: "sign-in-page", test: /\/(?:sign-in-page|password-page|signed-out)\.tsx?$/ },
             // The late parts are all fetched after sign-in, so they are one chunk too.
-            // Few people manage bots, so those dialogs stay out of it.
-            { name: "parts", test: /\/web\/src\/(?!.*\/manage\/).*(?:\.tsx|\/later\.ts)$/ },
+            // What few people ever open stays out of it.
+            { name: "parts", test: /\/web\/src\/(?!.*\/on-demand\/).*(?:\.tsx|\/later\.ts)$/ },
           ],
         },
         entryFileNames: ({ name }) =>

@@ -43,5 +43,6 @@ import "./parallel/two-addresses.ts";
 import "./parallel/typing.ts";
 import "./parallel/unusual-input.ts";
 import "./parallel/errors.ts";
+import "./parallel/company.ts";
 import "./parallel/while-away.ts";
 import "./parallel/writing.ts";

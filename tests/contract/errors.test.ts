@@ -18,6 +18,7 @@ import {
 } from "@parley/protocol";
 import { beforeAll, expect, test } from "vitest";
 import { makeRequestId } from "../../packages/chat/src/request-id.ts";
+import { COMPANY, codeAt, FACTOR_SECRET } from "../../packages/chat/test/support/company.ts";
 import {
   FILE,
   PermissionFixture,
@@ -45,6 +46,10 @@ const valuesFor = (place: Place, me: string): Record<string, readonly unknown[]>
   clientFileIds: [[], ["unknown"]],
   clientMessageId: ["new"],
   durationMs: [1_000],
+  email: ["me@example.org", "nina@example.org"],
+  groupId: [place.groupId, 0, UNKNOWN],
+  newUsername: ["saul", "nina"],
+  url: ["{}", "refused", '{"login":"paul"}'],
   emoji: ["👍"],
   expectedVersion: [0, 1],
   inviteSecret: ["", SECRET],
@@ -77,7 +82,10 @@ const valuesFor = (place: Place, me: string): Record<string, readonly unknown[]>
 });
 
 const ASKERS = [
-  ...["root", "owner", "member", "muted", "stranger", "banned"].map((who) => [who, "square"]),
+  ...["root", "owner", "member", "muted", "stranger", "banned", "guest"].map((who) => [
+    who,
+    "square",
+  ]),
   ["owner", "attic"],
   ["member", "attic"],
   ["blocked", "apart"],
@@ -97,7 +105,9 @@ async function note(name: OperationName, call: Promise<unknown>): Promise<void> 
 /** The ordinary request of an operation, then those with one odd value. */
 function requestsOf(name: OperationName, place: Place, me: string): object[] {
   const blank = OPERATIONS[name].request.decode(new Uint8Array());
-  const values = Object.entries(valuesFor(place, me)).filter(([field]) => field in blank);
+  const values = Object.entries(valuesFor(place, me)).filter(
+    ([field]) => field in blank && !(name === "saveUserGroup" && field === "add"),
+  );
   const ordinary = Object.fromEntries(values.map(([field, [first]]) => [field, first]));
   const odd = values.flatMap(([field, [, ...others]]) =>
     others.map((value) => ({ ...ordinary, [field]: value })),
@@ -207,7 +217,7 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
   },
   async "a password changes while it is checked"() {
     const password = "ann-password";
-    for (const name of ["login", "changePassword", "deleteAccount"] as const) {
+    for (const name of ["login", "changePassword", "deleteAccount", "addSecondFactor"] as const) {
       let interfere = async (): Promise<unknown> => undefined;
       const verify = async (...given: [string, string]) => {
         await interfere();
@@ -222,7 +232,13 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
         interfere = meanwhile;
       };
       interfere = meanwhile;
-      await ann(name, { username: "ann", password, newPassword: NEW_PASSWORD } as never);
+      await ann(name, {
+        username: "ann",
+        password,
+        newPassword: NEW_PASSWORD,
+        secret: FACTOR_SECRET,
+        code: codeAt(world),
+      } as never);
     }
   },
   async "a name is taken, or a picture is somebody else's"() {
@@ -285,6 +301,35 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     // A webhook's name ends with its id.
     await world.register(`ci-${world.log.lastIndex + 2}`);
     await root("createWebhook", { roomId, name: "CI", secret: SECRET });
+  },
+  async "there is no provider and no mail, a room is archived, or a group names what is not there"() {
+    const { roomId, asRoot, root, ann } = await smallWorld();
+    await root("beginSignOn", { secret: SECRET });
+    await root("forgotPassword", { name: "ann" });
+    await root("testMail", { email: "a@example.org" });
+    await root("setOwnEmail", { email: "a@example.org", password: "root-password" });
+    await root("saveUserGroup", { name: "crew", add: ["nobody"] });
+    await root("saveUserGroup", { name: "crew", rooms: { ids: [UNKNOWN] } });
+    await asRoot("setEmail", { username: "ann", email: "a@example.org" });
+    await root("createAccount", { username: "bo", email: "a@example.org", secret: SECRET });
+    await asRoot("setRoomRules", { roomId, archived: true });
+    await ann("joinRoom", { roomId });
+  },
+  async "a second factor is missing or wrong, or somebody who signs on is deactivated"() {
+    const { world, asRoot, asAnn, ann } = await smallWorld(COMPANY);
+    const login = { username: "ann", password: "ann-password" };
+    const factor = { ...login, secret: FACTOR_SECRET, code: codeAt(world) };
+    await asRoot("updateTeam", { factorRule: 3 });
+    await ann("login", login);
+    for (const odd of [{ password: "wrong" }, { code: "1" }, {}, {}])
+      await ann("addSecondFactor", { ...factor, ...odd });
+    for (const code of ["", "1"]) {
+      await ann("login", { ...login, code });
+      await ann("removeSecondFactor", { code });
+    }
+    await asAnn("linkProvider", { secret: SECRET, url: "{}" });
+    await asRoot("setAccountActive", { username: "ann", active: false });
+    await ann("finishSignOn", { secret: SECRET, url: "{}" });
   },
   async "push is turned off, and an upload has expired"() {
     const { root } = await smallWorld();

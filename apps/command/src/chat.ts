@@ -1,5 +1,6 @@
 // `parley chat`, and the slash commands that are about the terminal chat itself.
 
+import { BROWSER } from "./connect/browser-sign-in.ts";
 import { askAnyStatus } from "./connect/cluster-client.ts";
 import { unconnected } from "./connect/kinds.ts";
 import { INVITE } from "./connect/registration.ts";
@@ -26,6 +27,7 @@ export const commands: Commands = {
     takes: {
       register: flag("--register", "create an account first"),
       invite: INVITE,
+      browser: BROWSER,
       typing: flag("--no-typing", "don't tell others that you are typing"),
     },
     async run(flags) {

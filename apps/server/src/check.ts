@@ -6,6 +6,7 @@ import type { Logger } from "@parley/cluster";
 import { codeOf, reasonOf } from "@parley/platform/errors";
 import { ExitCode } from "@parley/platform/exit-codes";
 import { StorageError } from "@parley/store";
+import { secretsOf } from "./access/given-secrets.ts";
 import { OPERATOR_TOKEN_FILE, readSecret, setupTokenPath } from "./access/secrets.ts";
 import { remainsAt } from "./backup/unfinished-restore.ts";
 import { browserProblem } from "./config/browsers.ts";
@@ -70,7 +71,13 @@ const checkAddress: Check = async (config, self, logger) => {
   for (const message of [warning, browsers]) if (message) logger.warn({}, message);
 };
 
-const CHECKS: readonly Check[] = [checkCertificates, checkDataFolder, checkAddress, warnOfRisks];
+const CHECKS: readonly Check[] = [
+  checkCertificates,
+  checkDataFolder,
+  checkAddress,
+  secretsOf,
+  warnOfRisks,
+];
 
 /** The node with `--id`, or else all that would listen on this machine. */
 async function nodesToCheck(config: ClusterConfig, flags: CheckFlags): Promise<ServerNode[]> {

@@ -1,6 +1,7 @@
 // The server's background jobs. To add one, see packages/jobs/DESIGN.md.
 import type { JobFactory } from "@parley/node/job-host";
 import type { ClusterConfig, ServerNode } from "./config/load.ts";
+import type { Smtp } from "./mail/smtp.ts";
 
 /**
  * The files of a job that the configuration turns off are not even loaded. `origin` is where
@@ -10,6 +11,7 @@ export async function loadJobs(
   config: ClusterConfig,
   self: ServerNode,
   origin: () => string,
+  smtp: Smtp | undefined,
 ): Promise<JobFactory[]> {
   const { push, backup, statefulSet, appNetworks: networks, previewNetworks } = config;
   const jobs: (JobFactory | false | "" | undefined)[] = [
@@ -17,6 +19,7 @@ export async function loadJobs(
     !self.isWitness && (await import("./slack/job.ts")).appsJob({ networks, origin }),
     !self.isWitness && (await import("./link-previews/job.ts")).linkPreviewsJob(previewNetworks),
     push && !self.isWitness && (await import("./push/job.ts")).webPushJob(push),
+    smtp && !self.isWitness && (await import("./mail/job.ts")).mailJob(smtp, origin),
     backup && (await import("./backup/job.ts")).backupJob(backup, self.dbPath),
     statefulSet && (await import("./kubernetes/job.ts")).membersJob(statefulSet),
   ];

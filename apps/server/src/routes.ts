@@ -1,9 +1,13 @@
 // Every route of the HTTP port. A new one is a file in http/routes/ and a line here.
 import { API_ROUTES } from "./api/routes.ts";
 import type { Route } from "./http/route.ts";
+import { logo } from "./http/routes/logo.ts";
 import { page } from "./http/routes/page.ts";
 import { livez, metrics, readyz } from "./http/routes/probes.ts";
 import { session } from "./http/routes/session.ts";
+import { MAIL_ROUTES } from "./mail/routes.ts";
+import { SCIM_ROUTES } from "./scim/routes.ts";
+import { providerLogout } from "./sign-on/routes.ts";
 import { SLACK_ROUTES } from "./slack/routes.ts";
 
 export const ROUTES = [
@@ -13,6 +17,10 @@ export const ROUTES = [
   session,
   ...API_ROUTES,
   ...SLACK_ROUTES,
+  ...SCIM_ROUTES,
+  ...MAIL_ROUTES,
+  providerLogout,
+  logo,
   page,
 ] as const;
 

@@ -4,6 +4,7 @@ import { type PeerTransport, RareWarnings } from "@parley/cluster";
 import { ChatNode } from "@parley/node";
 import { logStoreAt, preparePlace, SqliteChatStore, WitnessStore } from "@parley/store";
 import { announceSetup, isProxied, setupTokenFor } from "./access/first-owner.ts";
+import { secretsOf } from "./access/given-secrets.ts";
 import { operatorTokenHash, type SetupToken } from "./access/secrets.ts";
 import { refuseUnfinishedRestore } from "./backup/unfinished-restore.ts";
 import { formatAddress } from "./config/addresses.ts";
@@ -19,11 +20,13 @@ import { Listeners } from "./listening/listeners.ts";
 import type { ProcessLogger } from "./log/logger.ts";
 import { logRoleChanges } from "./log/role-log.ts";
 import { warnOfRisks } from "./log/warnings.ts";
+import { Smtp } from "./mail/smtp.ts";
 import { Metrics } from "./metrics/metrics.ts";
 import { PeerNetwork } from "./peers/transport.ts";
 import { pushPort } from "./push/port.ts";
 import { Readiness } from "./readiness.ts";
 import { ROUTES, type RouteParts } from "./routes.ts";
+import { type SignOn, signOnPort } from "./sign-on/port.ts";
 import { systemClock } from "./system/clock.ts";
 import { createPasswordHasher } from "./system/password.ts";
 import { sha256, systemRandom } from "./system/random.ts";
@@ -49,6 +52,7 @@ export class ParleyServer {
   readonly #setupToken: SetupToken | undefined;
   readonly #metrics: Metrics;
   readonly #origins: MemberOrigins;
+  readonly #smtp: Smtp | undefined;
   readonly #grpc: GrpcServer;
   readonly #http: HttpServer<RouteParts>;
   readonly #listeners: Listeners;
@@ -67,6 +71,17 @@ export class ParleyServer {
     this.#setupToken = setupTokenFor(config, self);
     this.#metrics = this.#createMetrics();
     this.#origins = this.#createOrigins();
+    const warnings = new RareWarnings(logger, systemClock);
+    const secrets = secretsOf(config, self);
+    const signOn =
+      config.signOn &&
+      signOnPort({
+        config: config.signOn,
+        secret: secrets.signOn,
+        origins: this.#origins,
+        warnings,
+      });
+    this.#smtp = config.mail && new Smtp(config.mail, secrets.mail);
 
     const security = config.insecure ? undefined : { tls, logger };
     const peers = new PeerNetwork(security, config.peerTransport);
@@ -90,11 +105,12 @@ export class ParleyServer {
       metricsFor: config.metricsFor,
       origins: this.#origins,
       webApp: self.isWitness ? undefined : WebApp.load(),
-      warnings: new RareWarnings(logger, systemClock),
+      signOn,
+      warnings,
     });
     this.#listeners = new Listeners({ config, self, logger, grpc: this.#grpc, http: this.#http });
 
-    this.#node = this.#createNode(options.around?.(peers) ?? peers);
+    this.#node = this.#createNode(options.around?.(peers) ?? peers, signOn, secrets.sealing);
     this.#readiness = new Readiness({ self, node: this.#node, tls });
   }
 
@@ -112,7 +128,7 @@ export class ParleyServer {
     warnOfRisks(config, self, logger);
     this.#tls?.watch();
     // Loaded first, so that the libraries don't hold up a running node.
-    const jobs = await loadJobs(config, self, () => this.#origins.first);
+    const jobs = await loadJobs(config, self, () => this.#origins.first, this.#smtp);
     await this.#node.start(jobs);
     if (this.#readiness.phase === "stopping") return;
     this.#readiness.phase = "serving";
@@ -151,7 +167,11 @@ export class ParleyServer {
     this.#grpc.health.set(this.#readiness.waitingFor === undefined, !this.#options.self.isWitness);
   }
 
-  #createNode(transport: PeerTransport): ChatNode {
+  #createNode(
+    transport: PeerTransport,
+    provider: SignOn | undefined,
+    sealingSecret: string,
+  ): ChatNode {
     const { config, self, logger, isFirstStart, onFatal } = this.#options;
     const logStore = logStoreAt(self.dbPath, this.#metrics.onSync);
     const store = self.isWitness
@@ -185,6 +205,9 @@ export class ParleyServer {
         logStore,
         chatStore: store,
         push: config.push && pushPort(config.push),
+        provider,
+        mail: this.#smtp,
+        sealingSecret,
         transport,
         hasher: createPasswordHasher(),
         sha256,

@@ -23,7 +23,8 @@ const NODES_CACHE = "parley-nodes";
 const NODES_KEY = "/nodes";
 const SHELL = "/";
 /** The page's routes. Other paths, such as `/metrics`, go to the node. */
-const PAGES = /^\/(?:r\/\d+(?:\/\d+)?\/?|join|password|activity|threads|catch-up|later|direct)?$/;
+const PAGES =
+  /^\/(?:r\/\d+(?:\/\d+)?\/?|join|password|sign-on|device|admin|activity|threads|catch-up|later|direct)?$/;
 const SMALL_FILES = ["/icon.svg", "/icon.png", "/icon-unread.svg", "/manifest.webmanifest"];
 const NODES_MAX = 64;
 

@@ -139,6 +139,7 @@ export class AccessCache {
         this.#fileUse = change;
         return;
       case "read":
+      case "audit":
         return;
       case "time":
         this.#time = change.time;
@@ -221,10 +222,18 @@ export class AccessCache {
 
   /** Whether one of the two has blocked the other. */
   areApart(oneId: number, otherId: number): boolean {
-    return (
-      this.#blocked.get(oneId)?.has(otherId) === true ||
-      this.#blocked.get(otherId)?.has(oneId) === true
-    );
+    return this.hasBlocked(oneId, otherId) || this.hasBlocked(otherId, oneId);
+  }
+
+  hasBlocked(blockerId: number, accountId: number): boolean {
+    return this.#blocked.get(blockerId)?.has(accountId) === true;
+  }
+
+  /** As `knows` in state/access.ts. */
+  knows(viewerId: number, accountId: number): boolean {
+    if (viewerId === accountId || !this.#accounts.get(viewerId)?.guest) return true;
+    if (this.#accounts.get(accountId)?.deleted) return true;
+    return [...this.roomsOf(viewerId)].some((roomId) => this.isMember(roomId, accountId));
   }
 
   /** Ids of the rooms that an account is in. */

@@ -1,6 +1,14 @@
 // What an operation may use on the node that a client has asked, before its command is in the log
 // or after its read. The service's `Dispatcher` provides it.
-import type { Account, Command, Consistency, Ephemeral, Interaction } from "@parley/protocol";
+import type {
+  Account,
+  Command,
+  Consistency,
+  Ephemeral,
+  Interaction,
+  ProviderIdentity,
+  StatusResponse,
+} from "@parley/protocol";
 import type { AccessCache } from "./access-cache.ts";
 import type { Actor } from "./actor.ts";
 import type { CountMap } from "./collections.ts";
@@ -14,6 +22,10 @@ export interface AskedNode {
   readonly reads: StateReads;
   /** Undefined: push is turned off. */
   readonly push: PushPort | undefined;
+  /** Each is undefined unless the configuration has it. */
+  readonly provider: ProviderPort | undefined;
+  readonly mail: MailPort | undefined;
+  readonly secrets: Secrets;
   /** By account. */
   readonly pendingUploads: CountMap<number>;
   readonly apps: Apps;
@@ -43,6 +55,7 @@ export interface AskedNode {
 
   /** Resolves when this node has applied all that was acknowledged anywhere before the call. */
   becomeCurrent(patience: Patience): Promise<void>;
+  status(): StatusResponse;
   /** The age of this node's data in whole milliseconds, or 0 while it has a quorum (P6). */
   staleMs(): number;
   randomBytes(count: number): Uint8Array;
@@ -92,6 +105,10 @@ export interface PasswordChecks {
   verifyOwn(passwords: readonly string[], caller: Caller): Promise<Verified>;
   /** Throws RATE_LIMITED if too many attempts from the caller's address have failed. */
   checkStranger(caller: Caller): void;
+  /** Counts such an attempt. */
+  countStranger(caller: Caller): void;
+  /** Counts it, and tells the audit log. 0 = it named no account. */
+  signInFailed(accountId: number, caller: Caller): void;
   /** Submits a command for a caller without an account. Resolves with the response. */
   submitAsStranger(command: Command, caller: Caller): Promise<Uint8Array>;
 }
@@ -123,6 +140,48 @@ export interface PushPort {
   newKeys(): { readonly publicKey: Uint8Array; readonly privateKey: Uint8Array };
   /** Why this node would not push to the URL. */
   refusal(endpoint: string): Promise<string | undefined>;
+}
+
+/** An OpenID Connect provider. Both steps reject with SIGN_ON_FAILED. */
+export interface ProviderPort {
+  /** As people know it. */
+  readonly name: string;
+  /** How long its sign-ins last. */
+  readonly signInMs: number;
+  /** Resolves with the address of its sign-in page. */
+  begin(secret: string, origin: string): Promise<string>;
+  finish(secret: string, url: string): Promise<Claims>;
+}
+
+/** What a provider says about somebody whom the configuration lets in. */
+export interface Claims {
+  readonly identity: ProviderIdentity;
+  /** Its own session; may be empty, like the next three. */
+  readonly session: string;
+  readonly login: string;
+  readonly name: string;
+  /** Only one that it vouches for. */
+  readonly email: string;
+  /** Each is undefined if it does not say. */
+  readonly groups?: readonly string[] | undefined;
+  readonly admin?: boolean | undefined;
+  readonly guest?: boolean | undefined;
+  /** Groups decide who is a guest. */
+  readonly needsGroups: boolean;
+}
+
+export interface MailPort {
+  /** Rejects with MAIL_FAILED. */
+  sendTest(address: string): Promise<void>;
+}
+
+export interface Secrets {
+  /** Encrypts a text so that every node can open it, but only for the same `purpose`. */
+  seal(purpose: string, text: string, caller: Caller): Promise<string>;
+  /** Undefined if it was changed, or sealed under another key. */
+  open(purpose: string, sealed: string): string | undefined;
+  /** The period, now or next to now, for which an authenticator app shows this code; 0 = none. */
+  stepOf(secret: string, code: string): number;
 }
 
 export interface Patience {

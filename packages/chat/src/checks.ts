@@ -1,5 +1,5 @@
 // The bounds and refusals that many operations share.
-import { ParleyError, type Subject } from "@parley/protocol";
+import { type Account, ParleyError, type Subject } from "@parley/protocol";
 
 export function invalid(message: string, subject?: Subject): ParleyError {
   return new ParleyError("INVALID_ARGUMENT", message, { subject });
@@ -22,7 +22,7 @@ export function accountGone(): ParleyError {
 }
 
 export function accountDeactivated({ username: named }: { username: string }): ParleyError {
-  const message = `The account ${named} is deactivated. The instance owner can reactivate it.`;
+  const message = `The account ${named} is deactivated. An admin can reactivate it.`;
   return new ParleyError("PERMISSION_DENIED", message, { subject: "account", named });
 }
 
@@ -68,11 +68,36 @@ export function checkSecretHash(hash: Uint8Array): void {
   ensure(hash.length === 32, "A secret's hash must be 32 bytes.");
 }
 
-/** `action` completes "Only the instance owner can …". */
-export function checkOwner({ owner }: { readonly owner: boolean }, action: string): void {
-  if (!owner) throw denied(`Only the instance owner can ${action}.`, "instance");
+/** The least role in the instance that something needs. */
+export type Rank = "member" | "admin" | "owner";
+type Ranked = Pick<Account, "owner" | "admin" | "guest">;
+
+export function administers(account: Ranked | undefined): boolean {
+  return account?.owner === true || account?.admin === true;
+}
+
+/** `action` completes "Only admins can …". */
+export function checkRank(account: Ranked | undefined, rank: Rank, action: string): void {
+  if (rank === "owner" && !account?.owner)
+    throw denied(`Only the instance owner can ${action}.`, "instance");
+  if (rank === "admin" && !administers(account))
+    throw denied(`Only the instance owner and admins can ${action}.`, "instance");
+  if (account?.guest) throw denied(`Guests can't ${action}.`, "guest");
+}
+
+export function noAccount(): ParleyError {
+  return new ParleyError("ACCOUNT_NOT_FOUND", "There is no such account.");
 }
 
 export function unauthenticated(): ParleyError {
   return new ParleyError("UNAUTHENTICATED", "the token is missing, unknown or expired");
+}
+
+export function unlessRefused<T>(attempt: () => T): T | undefined {
+  try {
+    return attempt();
+  } catch (cause) {
+    if (cause instanceof ParleyError) return undefined;
+    throw cause;
+  }
 }

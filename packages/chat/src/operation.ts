@@ -12,7 +12,8 @@ import {
 } from "@parley/protocol";
 import type { Actor } from "./actor.ts";
 import type { AskedNode, Caller } from "./asked-node.ts";
-import { NO_BYTES } from "./bytes.ts";
+import { hexOf, NO_BYTES } from "./bytes.ts";
+import type { Rank } from "./checks.ts";
 import type { ChatAnswer, ChatQuery } from "./queries.ts";
 import { expectAnswer } from "./queries.ts";
 import type { ApplyContext, ReadContext } from "./state/context.ts";
@@ -29,11 +30,41 @@ export type Draft<C> = Omit<C, "nameKey" | "usernameKey">;
 /** Undefined and empty bytes are skipped, so a key can gain a field and still match old retries. */
 export type RetryKey = readonly (number | string | boolean | Uint8Array | undefined)[];
 
+/** For a command with optional fields, of which a plain key could not tell which are absent. */
+export function everyField(command: object): RetryKey {
+  const fields = Object.entries(command).filter(([name]) => name !== "requestId");
+  return fields.map(([, value]) =>
+    value instanceof Uint8Array ? hexOf(value) : JSON.stringify(value ?? null),
+  );
+}
+
 /** Fields of the response, or all of it encoded. `revision` is filled in. */
 export type Result<R> = Partial<R> | Uint8Array | undefined;
 
-/** Who may give a command. `action` completes the refusal "Only the instance owner can …". */
-type Permission = { readonly by?: undefined } | { readonly by: "owner"; readonly action: string };
+/** An entry of the audit log. The caller, the time and the address are added to it. */
+export interface Act {
+  readonly action: string;
+  /** Whom it concerns. */
+  readonly accountId?: number | undefined;
+  readonly roomId?: number;
+  readonly detail?: string;
+  /** Who did it, if that is not the command's account: another one, or a name in brackets. */
+  readonly actorId?: number | undefined;
+  readonly actor?: string;
+}
+
+/** Asked before the command is applied. Its entry is written if the command succeeds. */
+type Audit<C, Entry> = (command: C, context: ApplyContext) => Entry;
+
+/** Who may ask. `action` completes the refusal "Only admins can …". */
+type Permission<R extends Rank = Rank> = { readonly by: R; readonly action: string };
+type Anybody = { readonly by?: undefined };
+
+/** What only admins may do can't be declared without its entry. */
+type WritePermission<C> =
+  | Anybody
+  | Permission<"member">
+  | (Permission<"admin" | "owner"> & { readonly audit: Audit<C, Act> });
 
 type CommandRules<C, R> = {
   /** The state version that the command needs. Logs hold it, so it never changes. */
@@ -50,12 +81,13 @@ type CommandRules<C, R> = {
   readonly retryKey: ((command: C) => RetryKey) | "idempotent";
   /** Answers the retry of an idempotent command, even if its sign-in has ended. */
   recognise?(context: ApplyContext, accountId: number, command: C): Uint8Array | undefined;
+  readonly audit?: Audit<C, Act | undefined> | undefined;
   /** What to keep for retries, if not the whole response. */
   remember?(context: ApplyContext, response: Uint8Array): Uint8Array;
   /** The fields in which a retry's answer differs from the kept one. */
   repeat?(context: ApplyContext, command: C, kept: R): Partial<R>;
 } & (
-  | (Permission & {
+  | (WritePermission<C> & {
       /** Checks permissions, then changes the state. A refusal rolls nothing back. */
       apply(context: ApplyContext, account: AccountRow, command: C): Result<R>;
     })
@@ -88,7 +120,7 @@ interface WriteRules<Request, C> {
 type Bridged<Request, C> =
   Resolved<Request> extends Draft<C> ? unknown : { prepare: unknown } | { serve: unknown };
 
-interface ReadRules<Request, R> {
+type ReadRules<Request, R> = (Anybody | Permission) & {
   /** Runs on a reader's thread. `revision` and `staleMs` are filled in. */
   answer(
     context: ReadContext,
@@ -98,7 +130,7 @@ interface ReadRules<Request, R> {
   ): Partial<R>;
   /** Adds what only the node knows, such as who is online. */
   complete?(response: R, node: AskedNode, actor: Actor): void;
-}
+};
 
 export type AnyCommandRules = CommandRules<object, object> & { readonly response: Codec<object> };
 
@@ -152,16 +184,16 @@ export function logged<N extends CommandName, R>(
  */
 export function internalCommand<N extends CommandName>(
   name: N,
-  rules: Pick<CommandRules<CommandOf<N>, never>, "since" | "check"> & {
+  rules: Pick<CommandRules<CommandOf<N>, never>, "since" | "check" | "audit"> & {
     apply(context: ApplyContext, command: CommandOf<N>): void;
   },
 ): Entry {
-  const { since, check, apply } = rules;
+  const { since, check, audit, apply } = rules;
   const applyAnonymous = (context: ApplyContext, fields: CommandOf<N>) => {
     apply(context, fields);
     return NO_BYTES;
   };
-  const command = { since, check, retryKey: "idempotent", applyAnonymous };
+  const command = { since, check, audit, retryKey: "idempotent", applyAnonymous };
   return { entryName: name, command } as unknown as Entry;
 }
 

@@ -27,6 +27,11 @@ export function utf8Length(text: string): number {
   return Buffer.byteLength(text);
 }
 
+/** As many whole characters as fit. */
+export function cut(text: string, bytesMax: number): string {
+  return text.slice(0, new TextEncoder().encodeInto(text, new Uint8Array(bytesMax)).read);
+}
+
 /** C0, C1, DEL, line and paragraph separators: never in a name, a topic or an id. */
 const CONTROL = /[^ -~\xa0-\u2027\u202a-\uffff]/;
 

@@ -8,17 +8,6 @@ import { accountId, op, someId, text } from "./arbitrary-op.ts";
 import { STORIES } from "./stories.ts";
 import { HOUR_MS, START_MS, TTL_MS, tokenHash, uuid } from "./world.ts";
 
-const OWNERS: ReadonlySet<Op["$case"]> = new Set([
-  "setRegistration",
-  "setFileQuota",
-  "createPasswordLink",
-  "createAccount",
-  "setAccountActive",
-  "createBot",
-  "createBotToken",
-  "setLinkPreviews",
-]);
-
 const requestId = fc
   .record({
     hours: fc.constantFrom(0, 0, 0, 0, -30, -23, 23, 30),
@@ -43,12 +32,18 @@ const command: fc.Arbitrary<Uint8Array> = fc
     hasVersion: fc.oneof({ weight: 40, arbitrary: fc.constant(true) }, fc.constant(false)),
   })
   .map(({ op: made, hasVersion, ...rest }) => {
-    const hasActor = "apply" in rulesOf(made);
+    const rules = rulesOf(made);
+    const hasActor = "apply" in rules;
+    const isOwners =
+      hasActor &&
+      rules.by !== undefined &&
+      rules.by !== "member" &&
+      made.$case !== "transferOwnership";
     const whole: Command = {
       ...rest,
       version: hasVersion ? versionOf(made) : 0,
-      // What the owner alone may do is done by the owner.
-      accountId: OWNERS.has(made.$case) ? 1 : hasActor ? rest.accountId : 0,
+      // What only admins may do is done by the owner.
+      accountId: isOwners ? 1 : hasActor ? rest.accountId : 0,
       op: made,
     };
     return encoded(whole);

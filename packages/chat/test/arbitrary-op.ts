@@ -375,12 +375,110 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     description: text("", "B"),
     sha256: maybeInvite,
   }),
+  { weight: 14, arbitrary: fc.oneof(...companyOps()) },
   op1("setReadReceipts", { shown: fc.boolean() }),
   op1("raiseStateVersion", {
     stateVersion: fc.oneof(fc.constant(STATE_VERSION), fc.constantFrom(0, 1, 19)),
   }),
   { weight: 3, arbitrary: op1("markRead", { roomId, seq, threadRootSeq }) },
 );
+
+function companyOps(): fc.Arbitrary<Op>[] {
+  const maybe = <T>(value: fc.Arbitrary<T>) => fc.option(value, { nil: undefined, freq: 2 });
+  const [flag, choice, requestId] = [fc.boolean(), maybe(fc.boolean()), fc.constant("")];
+  const [name, email] = [text("anna", "crew", "eve"), text("a@x.org", "b@x.org", "")];
+  const [word, people] = [text("one", "two"), fc.array(accountId, { maxLength: 3 })];
+  /** None, or what the log has made since the prologue. */
+  const madeId = fc.oneof(fc.constant(0), fc.integer({ min: 38, max: 50 }));
+  const identity = fc.record({ issuer: text("https://id.test"), subject: word, objectId: word });
+  const signIn = { tokenHash: token, tokenTtlMs: fc.constant(TTL_MS), device: text("") };
+  const names = { username: name, usernameKey: name };
+  const group = { groupId: madeId, name, nameKey: name, add: people, remove: people };
+  const code = text("222222222222");
+  return [
+    op1("setAccountRole", { accountId, role: fc.constantFrom(1, 2, 3, 3, 4) }),
+    op1("renameAccount", { accountId, ...names, displayName: text("", "Eve") }),
+    op1("removeAccount", { accountId }),
+    op1("resetAccess", { accountId, secondFactor: flag, provider: flag }),
+    op1("makeOwner", { accountId, secretHash: token, operator: text("(ops)") }),
+    op1("recordAct", { action: word, actorId: accountId, actor: word, accountId, detail: word }),
+    op1("updateTeam", {
+      name: maybe(word),
+      passwordsOff: choice,
+      factorRule: maybe(fc.nat(4)),
+      requestId,
+    }),
+    op1("setRoomRules", {
+      roomId,
+      archived: choice,
+      announcements: choice,
+      isDefault: choice,
+      requestId,
+    }),
+    op1("saveUserGroup", {
+      ...group,
+      claim: maybe(word),
+      rooms: maybe(fc.record({ ids: fc.array(roomId, { maxLength: 2 }) })),
+    }),
+    op1("deleteUserGroup", { groupId: madeId, requestId }),
+    op1("addSecondFactor", {
+      credentialsRevision: accountId,
+      sealedSecret: word,
+      usedStep: fc.nat(2),
+      recoveryHashes: fc.array(token, { maxLength: 2 }),
+    }),
+    op1("removeSecondFactor", {
+      proof: maybe(fc.record({ factorRevision: madeId, step: fc.nat(3), recoveryHash: token })),
+    }),
+    op1("countWrongCode", { accountId }),
+    op1("createSealKey", { key: token }),
+    op1("finishSignOn", {
+      identity,
+      ...signIn,
+      ...names,
+      providerSession: word,
+      displayName: word,
+      newAccount: flag,
+      email,
+      admin: choice,
+      guest: choice,
+      hasGroups: flag,
+      needsGroups: flag,
+      groupIds: fc.array(madeId, { maxLength: 9 }),
+    }),
+    op1("linkProvider", { identity: maybe(identity) }),
+    op1("endProviderSignIns", { accountId, sessionIds: people }),
+    op1("confirmDevice", { code, requestId }),
+    op1("signInDevice", { code, ...signIn }),
+    op1("setOwnEmail", { email }),
+    op1("confirmEmail", { accountId, email }),
+    op1("setEmail", { accountId, email }),
+    op1("setDigest", { enabled: flag, requestId }),
+    ...(["mailLink", "forgotPassword", "queueDigest", "unsubscribe"] as const).map((one) =>
+      op1(one, { accountId }),
+    ),
+    op1("addMailedLink", { mailId: madeId, secretHash: token, email }),
+    op1("settleMail", {
+      mailId: madeId,
+      attempts: fc.nat(1),
+      problem: text("", "no"),
+      permanent: flag,
+      digestRevision: madeId,
+    }),
+    op1("setScimToken", { tokenHash: maybeInvite }),
+    op1("provisionPerson", {
+      tokenHash: inviteSecret,
+      accountId: madeId,
+      ...names,
+      login: word,
+      externalId: maybe(word),
+      email: maybe(email),
+      active: choice,
+      remove: flag,
+    }),
+    op1("provisionGroup", { tokenHash: inviteSecret, ...group, title: word, dissolve: flag }),
+  ];
+}
 
 function op1<K extends Op["$case"]>(
   $case: K,

@@ -83,6 +83,7 @@ class Subscriber {
   /** Whom the account has blocked. */
   blocked: readonly number[] = [];
   saved: readonly number[] = [];
+  team: unknown;
   later: unknown;
   notifications: unknown;
   /** By room: who added the account, and the replies that have quoted it since. */
@@ -175,6 +176,9 @@ class Subscriber {
         else threads.delete(thread.threadRootSeq);
         return;
       }
+      case "team":
+        this.team = it.value;
+        return;
       case "saved":
         this.saved = it.value.messageIds;
         return;
@@ -270,7 +274,8 @@ class Subscriber {
 function live(entry: AppliedEntry, accessCache: AccessCache, accountId: number): EventView[] {
   return entry.deliveries
     .filter(({ audience }) => {
-      if (audience.kind === "everyone") return true;
+      if (audience.kind === "everyone")
+        return accessCache.knows(accountId, audience.aboutId ?? accountId);
       if (audience.kind === "account") return audience.accountId === accountId;
       const isExcepted = audience.exceptAccountId === accountId;
       return !isExcepted && accessCache.isMember(audience.roomId, accountId);

@@ -73,7 +73,7 @@ export class ChatNode {
           log,
           replica,
           services,
-          jobHost: jobHostOf(config.nodeId, replica, log, services.chat.bots, ports),
+          jobHost: jobHostOf(config.nodeId, replica, log, services.chat, ports),
         };
         return { ...application, close: (graceMs) => services.chat.close(graceMs) };
       },

@@ -4,6 +4,7 @@ import type { Operation } from "@parley/cluster";
 import {
   AddServerRequest,
   DemoteServerRequest,
+  MakeOwnerRequest,
   ParleyError,
   PromoteServerRequest,
   RemoveServerRequest,
@@ -15,6 +16,7 @@ import {
 } from "@parley/protocol";
 import type { ClusterService as ClusterRpcs } from "@parley/protocol/services";
 import { describe, expect, it, test } from "vitest";
+import { codeAt, FACTOR_SECRET } from "../../chat/test/support/company.ts";
 import { quietLogger, TestSink, World } from "../../chat/test/support/server-world.ts";
 import { ClusterService } from "./cluster-service.ts";
 import { Operators } from "./operators.ts";
@@ -39,6 +41,7 @@ function serviceOf(world: World, options: Options = {}): ClusterService {
     chatStore: world.log.chatStore,
     clock: world.clock,
     operators,
+    chat: world.service,
     // Membership has a real cluster in cluster/members.test.ts.
     snapshots: {
       take: (minRevision) => {
@@ -193,8 +196,32 @@ test("where a login is needed only the instance's owner sees the cluster (P10)",
   expect(sink.endedWith).toMatchObject({ reason: "PERMISSION_DENIED" });
 });
 
+test("an operator, but no owner, makes somebody the owner, and the audit log has it", async () => {
+  const world = await World.upgraded();
+  const [ann] = [await world.register("ann"), await world.register("bob")];
+  const [login, secret] = [{ username: "bob", password: "bob-password" }, "s".repeat(22)];
+  await world.call("addSecondFactor", { ...login, secret: FACTOR_SECRET, code: codeAt(world) });
+  await world.call("setAccountActive", { username: "bob" }, ann.token);
+  const request = MakeOwnerRequest.encode({ username: "bob", secret, requestId: "" }).finish();
+  const ask = (token: string, more = {}) =>
+    serviceOf(world).makeOwner(request, { ...contextOf(world, token), ...more });
+  expect((await world.failure(ask(""))).reason).toBe("UNAUTHENTICATED");
+  expect((await world.failure(ask(ann.token))).reason).toBe("PERMISSION_DENIED");
+  await world.clock.finish(
+    ask("", { certificate: { kind: "trusted", role: "operator", name: "ops" } }),
+  );
+  await world.call("usePasswordLink", { secret, newPassword: secret });
+  const { token } = await world.call("login", { ...login, password: secret });
+  const { entries } = await world.call("listAudit", { text: "owner" }, token);
+  expect(entries).toMatchObject([{ actor: "(operator ops)", account: "bob" }]);
+  expect((await world.call("getAccount", {}, ann.token)).account?.owner).toBe(false);
+});
+
 describe("P10: what changes the cluster, or holds all of it, takes an operator, whom the log names:", () => {
-  type Change = Exclude<keyof typeof ClusterRpcs, "status" | "watch" | "stateHash" | "backup">;
+  type Change = Exclude<
+    keyof typeof ClusterRpcs,
+    "status" | "watch" | "stateHash" | "backup" | "makeOwner"
+  >;
   // A method that is added to the proto is missing here until somebody says who may call it.
   const requests: Readonly<Record<Change, Uint8Array>> = {
     addServer: AddServerRequest.encode({ id: 4, address: "d:1", learner: false }).finish(),

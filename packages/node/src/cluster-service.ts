@@ -1,12 +1,16 @@
 // What operators ask of a node: status, state hash, backups and membership changes.
 
-import { ensure, isId } from "@parley/chat/checks";
+import { commandOf, NOBODY, STATE_VERSION_0_3_0 } from "@parley/chat";
+import { denied, ensure, isId } from "@parley/chat/checks";
+import type { ChatService } from "@parley/chat/service/chat-service";
 import type { CallContext } from "@parley/chat/service/context";
 import { becomeCurrent } from "@parley/chat/service/freshness";
+import { remoteHost } from "@parley/chat/service/limits";
 import type { ChatReads, Clock, FrameSink, Timer } from "@parley/chat/service/ports";
 import type { Replica } from "@parley/chat/service/replica";
 import { shuttingDown } from "@parley/chat/service/session-registry";
 import { witnessError } from "@parley/chat/service/witness-error";
+import { validateSecret } from "@parley/chat/text";
 import type { Operation, ReplicatedLog } from "@parley/cluster";
 import {
   AddServerRequest,
@@ -18,9 +22,12 @@ import {
   DemoteServerResponse,
   decodeUntrusted,
   LIMITS,
+  MakeOwnerRequest,
+  messageOf,
   ParleyError,
   PromoteServerRequest,
   PromoteServerResponse,
+  RecordActCommand,
   RemoveServerRequest,
   RemoveServerResponse,
   ReplaceServerRequest,
@@ -35,6 +42,7 @@ import {
 } from "@parley/protocol";
 import { type SnapshotSource, streamBackup } from "./backup.ts";
 import type { Operators } from "./operators.ts";
+import { describeOperator, type Operator } from "./operators.ts";
 
 const WATCH_INTERVAL_MS = 1_000;
 const WATCHERS_MAX = 64;
@@ -53,6 +61,7 @@ export interface ClusterServiceParts {
   readonly chatStore: ChatReads;
   readonly clock: Clock;
   readonly operators: Operators;
+  readonly chat: Pick<ChatService, "node">;
   readonly snapshots: SnapshotSource;
   readonly changes: ReplicatedLog["requests"];
   /** Only a loopback-only server answers without a login (P10). */
@@ -111,7 +120,7 @@ export class ClusterService {
   backup(requestBytes: Uint8Array, context: CallContext, sink: FrameSink): { cancel(): void } {
     const { replica, clock, snapshots, operators } = this.#parts;
     const backup = new AbortController();
-    const make = async () => {
+    const make = async (operator: Operator) => {
       if (this.#parts.isWitness === true) throw witnessError();
       if (this.#backups.size >= BACKUPS_MAX) {
         throw new ParleyError("OVERLOADED", "too many backups in progress on this node", {
@@ -121,6 +130,7 @@ export class ClusterService {
       this.#backups.add(backup);
       const { clusterId } = replica.view();
       const snapshot = await snapshots.take(await this.#acknowledged(context));
+      this.#audit(operator, "cluster.backup", "", context);
       await streamBackup(snapshots, snapshot, clusterId, clock, sink, backup.signal);
     };
     const run = async () => {
@@ -217,17 +227,59 @@ export class ClusterService {
     return TransferLeadershipResponse.encode({ leaderId }).finish();
   }
 
+  /** The owner's sign-in is not enough: this is for whoever has the servers. */
+  async makeOwner(requestBytes: Uint8Array, context: CallContext): Promise<Uint8Array> {
+    const { username, secret, requestId } = decode(MakeOwnerRequest, requestBytes);
+    return await this.#parts.operators.perform("makeOwner", context, async (operator) => {
+      if (operator.kind === "owner") {
+        throw denied(
+          "This needs an operator certificate, or the operator token of a server. As the owner, transfer ownership instead.",
+        );
+      }
+      const { node } = this.#parts.chat;
+      const caller = { ...context, identity: undefined };
+      const draft = {
+        secretHash: node.authentication.hashOf(validateSecret(secret)),
+        accountId: await node.accountIdOf(username, caller),
+        operator: `(${describeOperator(operator)})`,
+      };
+      const command = node.command("makeOwner", draft, NOBODY, node.requestId(requestId));
+      return (await node.submit(command, caller)).response;
+    });
+  }
+
+  /** Nothing waits for the entry, since operators must get through without a majority. */
+  #audit(operator: Operator, action: string, detail: string, { remote }: CallContext): void {
+    const { replica, clock } = this.#parts;
+    if (replica.accessCache.stateVersion < STATE_VERSION_0_3_0) return;
+    const who =
+      operator.kind === "owner"
+        ? { actorId: operator.accountId }
+        : { actor: `(${describeOperator(operator)})` };
+    const command = commandOf(
+      "recordAct",
+      messageOf(RecordActCommand, { action, detail, ...who }),
+      NOBODY,
+    );
+    const deadlineMs = clock.monotonicMs() + LIMITS.requestTimeoutMsMax;
+    replica.propose(
+      { ...command, remote: remoteHost(remote) },
+      { deadlineMs, onApplied() {}, onFailed() {} },
+    );
+  }
+
   /** Only an operator may change the cluster, and the log says who did. */
   async #change(operation: Operation, context: CallContext): Promise<void> {
     const { operators, changes, clock } = this.#parts;
     const action = `${operation.$case} ${JSON.stringify(operation.value)}`;
-    await operators.perform(action, context, () => {
+    await operators.perform(action, context, async (operator) => {
       // What it was waiting for has to reach the caller before the caller gives up.
       const deadlineMs = Math.min(
         context.deadlineMs - ANSWER_MS,
         clock.monotonicMs() + LIMITS.requestTimeoutMsMax,
       );
-      return changes.carryOut(operation, { deadlineMs, signal: context.signal });
+      await changes.carryOut(operation, { deadlineMs, signal: context.signal });
+      this.#audit(operator, "cluster.change", action, context);
     });
   }
 

@@ -1,5 +1,6 @@
 // What a node is built from: its configuration, and the ports to the world outside.
 import type { NodeTuning } from "@parley/chat/service/config";
+import type { ServiceParts } from "@parley/chat/service/context";
 import type { ChatStore, PasswordHasher, PushPort } from "@parley/chat/service/ports";
 import type { ClusterConfig, ClusterPorts } from "@parley/cluster";
 
@@ -17,7 +18,9 @@ export interface NodeConfig extends Omit<ClusterConfig, "stateVersion" | "record
   readonly operatorTokenHash?: Uint8Array | undefined;
 }
 
-export interface NodePorts extends Omit<ClusterPorts, "machine" | "store"> {
+export interface NodePorts
+  extends Omit<ClusterPorts, "machine" | "store">,
+    Pick<ServiceParts, "provider" | "mail" | "sealingSecret"> {
   readonly chatStore: ChatStore;
   readonly hasher: PasswordHasher;
   /** Undefined: push is turned off. */

@@ -1,8 +1,10 @@
 // What a node lends to its background jobs: what the runner needs, and access to the chat.
 import { type AccessCache, askStore, commandOf, NOBODY, STATE_VERSION_0_3_0 } from "@parley/chat";
+import type { AskedNode } from "@parley/chat/asked-node";
 import { jobCursor } from "@parley/chat/features/job-cursors";
 import type { CommandName, CommandOf, Draft, InternalRead } from "@parley/chat/operation";
 import type { BotGateway } from "@parley/chat/service/bot-gateway";
+import type { ChatService } from "@parley/chat/service/chat-service";
 import type { Replica } from "@parley/chat/service/replica";
 import type { Operation, ReplicatedLog } from "@parley/cluster";
 import type { Job } from "@parley/jobs/job";
@@ -20,6 +22,8 @@ export interface ChatJobHost extends JobHost {
   readonly accessCache: AccessCache;
   readonly backups: BackupSource;
   readonly bots: BotGateway;
+  /** For a job that needs presence, seals, or to know that its command was refused. */
+  readonly node: AskedNode;
   readonly members: Pick<Replica, "status"> & {
     /** As an operator would ask. Rejects with the refusal, or with what it still waits for. */
     change(operation: Operation, withinMs: number): Promise<void>;
@@ -36,7 +40,7 @@ export function jobHostOf(
   nodeId: number,
   replica: Replica,
   log: ReplicatedLog,
-  bots: BotGateway,
+  chat: ChatService,
   { logger, chatStore }: Pick<NodePorts, "logger" | "chatStore">,
 ): ChatJobHost {
   const clock = log.time;
@@ -48,7 +52,10 @@ export function jobHostOf(
     isWitness: log.isWitness,
     accessCache: replica.accessCache,
     backups: backupSourceOf(log),
-    bots,
+    bots: chat.bots,
+    get node() {
+      return chat.node;
+    },
     members: {
       status: () => replica.status(),
       change: (operation, withinMs) =>

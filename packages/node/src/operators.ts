@@ -58,7 +58,7 @@ export function decideOperator(evidence: Evidence): Operator | ParleyError {
   }
 }
 
-function describeOperator(operator: Operator): string {
+export function describeOperator(operator: Operator): string {
   switch (operator.kind) {
     case "certificate":
       return `operator ${operator.name}`;

@@ -36,6 +36,7 @@ export function servicesOf(
     ...shared,
     snapshots: log.snapshotCache,
     changes: log.requests,
+    chat,
     operators: new Operators({ ...shared, authentication, tokenHash: config.operatorTokenHash }),
     requiresLogin: config.statusRequiresLogin,
   });

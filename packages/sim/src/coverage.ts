@@ -10,6 +10,8 @@ export const COVERAGE = [
   "retries-answered-once",
   "duplicates-submitted",
   "ids-reused-refused",
+  "codes-spent",
+  "admin-acts",
   "logins",
   "logins-refused",
   "malformed-frames-sent",

@@ -22,17 +22,20 @@ const IN_ROOM = {
   admin: "admin",
   owner: "room owner",
   blocked: "blocked in a direct room",
+  guest: "a guest in it",
+  moderator: "an instance admin outside it",
 } as const;
 
 /** A sentence, and for an operation in a room a table. */
 export function permissionsOf({ name, options }: Method): [string, ...string[]] {
   const isOwn = (row: { name: string }) => row.name === camelCase(name);
-  const forOwner = ELSEWHERE.filter(isOwn)
-    .filter(({ expected }) => expected.anybody !== "ok" && expected["instance's owner"] === "ok")
-    .map(({ when }) => `Only the instance owner may ${when ?? "call it"}.`);
-  const sentence = [CALLERS[options?.auth ?? ""], ...forOwner, ...forBots(camelCase(name))].join(
-    " ",
-  );
+  const byRole = ELSEWHERE.filter(isOwn).flatMap(({ expected, when = "call it" }) => {
+    if (expected.owner !== "ok") return [];
+    if (expected.member === "ok")
+      return expected.guest === "denied" ? `A guest may not ${when}.` : [];
+    return `Only the instance${expected.admin === "ok" ? "'s owner and admins" : " owner"} may ${when}.`;
+  });
+  const sentence = [CALLERS[options?.auth ?? ""], ...byRole, ...forBots(camelCase(name))].join(" ");
   const rows = IN_ROOMS.filter(isOwn).map(({ when, expected }) => [
     when ?? "call it",
     ...Object.keys(IN_ROOM).map((who) => answerOf(expected[who as keyof typeof IN_ROOM])),

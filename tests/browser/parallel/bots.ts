@@ -8,7 +8,7 @@ import { CHROMIUM, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { OWNER, sdkPerson, sdkReturns } from "../sdk-person.ts";
 import { composer } from "../steps/composer.ts";
-import { confirming, openAccount } from "../steps/shell.ts";
+import { confirming } from "../steps/shell.ts";
 
 /** Bodies that real senders post, each with what a reader must see. */
 const PAYLOADS = outsideData("slack/payloads");
@@ -80,7 +80,7 @@ describe.skipIf(CHROMIUM === undefined)("bots", { timeout: 300_000, concurrent: 
     expect,
   }) => {
     const { page, complaints } = await stage.returns(OWNER);
-    await openAccount(page, "Administration");
+    await openConsole(page, "Settings");
     await page.getByRole("button", { name: "Manage bots" }).click();
     await page.getByLabel("Username").fill("scribe");
     await page.getByRole("button", { name: "Create bot" }).click();

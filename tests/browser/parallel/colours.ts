@@ -264,11 +264,6 @@ describe.skipIf(CHROMIUM === undefined)(
       await isReadable(page, "general settings");
       await openTab(page, "Security");
       await isReadable(page, "security settings");
-      await openTab(page, "Administration");
-      await dialog.getByLabel("Who can sign up").waitFor();
-      await dialog.getByLabel("Reset someone's password").fill("otto");
-      await dialog.getByRole("button", { name: "Create link" }).click();
-      await dialog.getByLabel("Reset link").waitFor();
       await look("the account");
       await openSignOut(page);
       await look("signing out");

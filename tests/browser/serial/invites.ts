@@ -6,7 +6,6 @@ import {
   chooseOption,
   confirming,
   fillSignUp,
-  openAccount,
   openMembers,
   openRoomSettings,
 } from "../steps/shell.ts";
@@ -30,10 +29,10 @@ describe.skipIf(CHROMIUM === undefined)(
       await page.getByLabel(/private/i).check();
       await page.getByRole("button", { name: "Create room" }).click();
       await say(page, "Come up, the kettle is on");
-      await openAccount(page, "Administration");
+      await openConsole(page, "Settings");
       await chooseOption(page.getByLabel("Who can sign up"), "People with an invite");
       await page.getByText("Sign-up setting saved.").waitFor();
-      await page.keyboard.press("Escape");
+      await page.goBack();
       await openRoomSettings(page);
       await page.getByLabel("Let all members read the full history").check();
       await confirming(page, () =>
@@ -120,10 +119,10 @@ describe.skipIf(CHROMIUM === undefined)(
       tags: "slow",
     }, async ({ expect }) => {
       await owner.page.keyboard.press("Escape");
-      await openAccount(owner.page, "Administration");
-      await owner.page.getByLabel("Reset someone's password").fill("karl");
+      await openConsole(owner.page, "People");
+      await manage(owner.page, "karl", "Create password link");
       await owner.page.getByRole("button", { name: "Create link" }).click();
-      const password = owner.page.getByLabel("Reset link", { exact: true });
+      const password = owner.page.getByLabel("Password link", { exact: true });
       const passwordLink = await password.inputValue();
       expect(passwordLink).toMatch(/\/password#[A-Za-z0-9_-]{32}$/);
       const karl = await arriveBy(passwordLink, "karl");

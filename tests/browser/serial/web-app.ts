@@ -6,13 +6,7 @@ import { CHROMIUM, hasNoViolations, Person } from "../chromium.ts";
 import { haveOwner, OWNER, sdkPerson } from "../sdk-person.ts";
 import { composer, editor, say } from "../steps/composer.ts";
 import { bodies, delivered } from "../steps/messages.ts";
-import {
-  chooseOption,
-  openAccount,
-  openCluster,
-  openFirstRoom,
-  servingNode,
-} from "../steps/shell.ts";
+import { chooseOption, openCluster, openFirstRoom, servingNode } from "../steps/shell.ts";
 import { fromRowMenu } from "../steps/sidebar.ts";
 import { chooseLarge, saved, sendFiles } from "../with-files.ts";
 import { stage } from "./stage.ts";
@@ -50,7 +44,7 @@ describe.skipIf(CHROMIUM === undefined)(
     }, async ({ expect }) => {
       const owner = await stage.returns(OWNER);
       const settings = async (choice: string) => {
-        await openAccount(owner.page, "Administration");
+        await openConsole(owner.page, "Settings");
         await chooseOption(owner.page.getByLabel("Who can sign up"), choice);
         if (choice === "Anyone")
           await owner.page.getByRole("button", { name: "Open sign-ups" }).click();

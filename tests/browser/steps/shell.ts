@@ -121,3 +121,15 @@ export function connected(page: Page): Promise<void> {
 export async function servingNode(page: Page): Promise<number> {
   return Number(await page.locator('.pill[data-kind="online"]').getAttribute("data-node"));
 }
+
+export async function openConsole(page: Page, tab: string): Promise<void> {
+  await page.getByRole("link", { name: "Administration" }).click();
+  await openTab(page, tab);
+}
+
+/** Chooses from the menu of a row in the console. */
+export async function manage(page: Page, name: string, item: string): Promise<void> {
+  await page.getByRole("searchbox").last().fill(name);
+  await page.getByRole("button", { name: `Manage ${name}`, exact: true }).click();
+  await page.getByRole("menu").getByText(item, { exact: true }).click();
+}

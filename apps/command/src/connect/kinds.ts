@@ -5,7 +5,7 @@ import { readSecrets } from "../framework/secrets.ts";
 import { type Print, replyPrinter } from "../text/json.ts";
 import { roomTitle } from "../text/rooms.ts";
 import { type Connected, onRefusal, withGuest } from "./connection.ts";
-import { ownRoom } from "./lookups.ts";
+import { managedRoom, ownRoom } from "./lookups.ts";
 import { ACCOUNT_OPTIONS, ROOM, SERVER_OPTIONS } from "./options.ts";
 import { extendSignIn, withAccount } from "./sign-in.ts";
 
@@ -23,13 +23,18 @@ export const unconnected = commandKind(ACCOUNT_OPTIONS, (_, run) => run(undefine
 export const asGuest = commandKind(ACCOUNT_OPTIONS, withGuest<void>, readSecrets);
 export const signedIn = commandKind(ACCOUNT_OPTIONS, withAccount, readSecrets);
 
+const roomKind = (find: typeof ownRoom) =>
+  commandKind(
+    { ...ACCOUNT_OPTIONS, reference: ROOM },
+    (flags, run: Action<Connected & { room: Room; roomId: number; title: string }>) =>
+      withAccount(flags, async (connected) => {
+        const room = await find(connected, flags.reference);
+        await run({ ...connected, room, roomId: room.id, title: roomTitle(room) });
+      }),
+    readSecrets,
+  );
+
 /** The first argument names a room that the account is in. */
-export const inRoom = commandKind(
-  { ...ACCOUNT_OPTIONS, reference: ROOM },
-  (flags, run: Action<Connected & { room: Room; roomId: number; title: string }>) =>
-    withAccount(flags, async (connected) => {
-      const room = await ownRoom(connected, flags.reference);
-      await run({ ...connected, room, roomId: room.id, title: roomTitle(room) });
-    }),
-  readSecrets,
-);
+export const inRoom = roomKind(ownRoom);
+/** The instance's admins may also name any public room. */
+export const managingRoom = roomKind(managedRoom);

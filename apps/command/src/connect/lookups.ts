@@ -1,8 +1,8 @@
 // Finds the rooms, messages and accounts that people name.
 import { type CallOptions, inviteSecretIn } from "@parley/client";
-import { type Account, ParleyError, type Room, visibleOnly } from "@parley/protocol";
+import { type Account, LIMITS, ParleyError, type Room, visibleOnly } from "@parley/protocol";
 import { roomTitle } from "../text/rooms.ts";
-import { type Caller, reworded } from "./connection.ts";
+import { type Caller, onRefusal, reworded } from "./connection.ts";
 
 const PAGES_MAX = 20;
 
@@ -65,6 +65,16 @@ export async function ownRoom(caller: Caller, reference: string): Promise<Room> 
     "ROOM_NOT_FOUND",
     `You're not in a room called "${reference}". \`rooms\` lists yours, and \`rooms --public\` those you can join.`,
   );
+}
+
+/** The same, or for an admin of the instance any public room. */
+export function managedRoom(caller: Caller, reference: string): Promise<Room> {
+  const asAdmin = async (refusal: ParleyError) => {
+    const request = { text: reference, pageSize: LIMITS.roomsPageMax };
+    const found = await caller.call("listPublicRooms", request).catch(() => undefined);
+    return findRoom(found?.rooms ?? [], reference) ?? Promise.reject(refusal);
+  };
+  return ownRoom(caller, reference).catch(onRefusal("ROOM_NOT_FOUND", asAdmin));
 }
 
 /** Where a message goes: one of the account's rooms, or `@people`. */

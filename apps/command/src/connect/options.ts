@@ -61,3 +61,8 @@ function withoutAt(username: string): string {
 export function limitOption(max: number, fallback: number) {
   return option("--limit <n>", "maximum number of results", wholeNumber(1, max)).or(fallback);
 }
+
+export function onOrOff(name: string, help: string) {
+  const value = option(`${name} <value>`, help).oneOf(["on", "off"]);
+  return value.map((given) => (given === undefined ? undefined : given === "on"));
+}

@@ -2,8 +2,9 @@
 
 import { inviteSecretIn } from "@parley/client";
 import { UsageError } from "@parley/platform/usage-error";
-import { RegistrationMode } from "@parley/protocol";
+import { type Entrance, ParleyError, RegistrationMode } from "@parley/protocol";
 import { option } from "../framework/entry.ts";
+import type { Caller } from "./connection.ts";
 
 export const MODES = {
   open: RegistrationMode.REGISTRATION_MODE_OPEN,
@@ -30,4 +31,18 @@ export function inviteSecretOf(link: string): string {
     throw new UsageError("That isn't an invite link. It should end in /join# and a long code.");
   }
   return secret;
+}
+
+/** Undefined while a server is older than 0.3.0. */
+export async function entranceOf({ call }: Caller): Promise<Entrance | undefined> {
+  return (await call("getRegistration", { withEntrance: true })).entrance;
+}
+
+/** For a command that should change nothing if its mail can't follow. */
+export async function checkSendsMail(caller: Caller): Promise<void> {
+  if ((await entranceOf(caller))?.mail) return;
+  throw new ParleyError(
+    "MAIL_FAILED",
+    "The servers send no mail. Add `mail` to their configuration, or leave out --mail.",
+  );
 }

@@ -7,7 +7,7 @@ import { LIMITS, ParleyError } from "@parley/protocol";
 import { isSameAddress } from "@parley/server/config/addresses";
 import type { Action } from "../framework/entry.ts";
 import { ask, askHidden, isInteractive } from "../framework/prompt.ts";
-import { type Connected, reworded, withGuest } from "./connection.ts";
+import { type Connected, onRefusal, reworded, withGuest } from "./connection.ts";
 import type { CommonFlags } from "./options.ts";
 import { type SavedSignIn, savedSignIns } from "./saved-sign-ins.ts";
 import { areGuessed, resolveServers, serversOf, whereSignedIn } from "./servers.ts";
@@ -40,18 +40,38 @@ export async function withAccount(given: CommonFlags, action: Action<Connected>)
   });
 }
 
-export async function logIn(flags: CommonFlags, { client, deadlineMs }: Connected) {
+export async function logIn(
+  flags: CommonFlags & { readonly code?: string },
+  { client, deadlineMs }: Connected,
+) {
   const username = await usernameFor(flags);
   const fields = { username, password: await passwordFor(flags), device: deviceName() };
   const explain = reworded("DEADLINE_EXCEEDED", ({ message }) =>
     client.state.hasQuorum ? message : "Can't sign in: too many servers are down. Try again later.",
   );
-  return { username, reply: await client.login(fields, { deadlineMs }).catch(explain) };
+  const attempt = (code = flags.code) => client.login({ ...fields, code }, { deadlineMs });
+  return { username, reply: await withCode(attempt).catch(explain) };
+}
+
+/** Asks for the second factor, if the account has one. */
+export function withCode<T>(logIn: (code?: string) => Promise<T>): Promise<T> {
+  const askForCode = async () => {
+    if (isInteractive()) return logIn(await ask("Code from your app, or a recovery code: "));
+    throw new ParleyError(
+      "CODE_REQUIRED",
+      "This account has a second factor. Run `parley login --code CODE`.",
+    );
+  };
+  return logIn().catch(onRefusal("CODE_REQUIRED", askForCode));
 }
 
 /** Saves the sign-in for later commands, or says what they need instead. */
-export function saveSignIn({ client, servers, trust }: Connected, revision: number): void {
-  const { clusterId, nodes, revision: seen, account } = client.state;
+export function saveSignIn(
+  { client, servers, trust }: Connected,
+  revision: number,
+  account = client.account,
+): void {
+  const { clusterId, nodes, revision: seen } = client.state;
   const problem = savedSignIns().save({
     username: account?.username ?? "",
     token: client.token,

@@ -1,4 +1,4 @@
-// The list of accounts, and what the instance's owner does with them.
+// The list of accounts, and what admins do with them.
 
 import { pc } from "@parley/platform/colours";
 import { UsageError } from "@parley/platform/usage-error";
@@ -10,11 +10,11 @@ import { argument, type Commands, YES } from "../framework/entry.ts";
 import { ask, isInteractive } from "../framework/prompt.ts";
 import { slash } from "../terminal/slash.ts";
 import { staleRemark } from "../text/format.ts";
-import { accountText, lastSeen, personLine, personStatus } from "../text/people.ts";
+import { accountText, lastSeen, personLine, personStatus, roleText } from "../text/people.ts";
 import { formatTable } from "../text/table.ts";
 import { importCommand } from "./import/command.ts";
 
-const OWNER_COMMANDS: Commands = {
+const SUBCOMMANDS: Commands = {
   import: importCommand,
   deactivate: activation(false, "deactivate an account, keeping its messages"),
   reactivate: activation(true, "let someone sign in again"),
@@ -40,8 +40,8 @@ const OWNER_COMMANDS: Commands = {
 
 export const commands: Commands = {
   accounts: signedIn({
-    help: "list accounts, or import and manage them (instance owner)",
-    subcommands: OWNER_COMMANDS,
+    help: "list accounts, or import and manage them (admins)",
+    subcommands: SUBCOMMANDS,
     takes: {
       pattern: argument("[pattern]", "filter by username, with * and ? as wildcards").or(""),
       limit: limitOption(10_000, 200),
@@ -51,7 +51,7 @@ export const commands: Commands = {
       const table = formatTable(reply.accounts, [
         ["account", accountText],
         ["", lastSeen],
-        ["", ({ owner }) => (owner ? pc.dim("owner") : "")],
+        ["", (account) => roleText(account) && pc.dim(roleText(account))],
         ["", (account) => personStatus(account, serverTime(client))],
       ]);
       const more = reply.nextPageToken !== "" && pc.dim("Raise --limit to see more.");

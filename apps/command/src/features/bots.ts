@@ -22,6 +22,7 @@ import {
 import { givenPath } from "@parley/server/config/paths";
 import type { Connected } from "../connect/connection.ts";
 import { inRoom, signedIn } from "../connect/kinds.ts";
+import { linkOf } from "../connect/links.ts";
 import { ownRoom } from "../connect/lookups.ts";
 import { fromOne } from "../framework/arguments.ts";
 import { argument, type Commands, flag, option } from "../framework/entry.ts";
@@ -29,7 +30,6 @@ import { printable, shortTime } from "../text/format.ts";
 import { typed } from "../text/json.ts";
 import { accountText } from "../text/people.ts";
 import { readFileUpTo } from "./file-transfer.ts";
-import { linkOf } from "./invites.ts";
 
 const {
   BOT_TOKEN_KIND_API: API,
@@ -168,7 +168,7 @@ const BOT_COMMANDS: Commands = {
 
 export const commands: Commands = {
   bots: signedIn({
-    help: "list bots, or create and manage them (instance owner)",
+    help: "list bots, or create and manage them (admins)",
     subcommands: BOT_COMMANDS,
     async run(_, connected) {
       printBots(connected, await listBots(connected), "No bots. `parley bots create` makes one.");

@@ -1,6 +1,6 @@
 // Editing and deleting messages.
 import type { Caller } from "../connect/connection.ts";
-import { inRoom } from "../connect/kinds.ts";
+import { inRoom, managingRoom } from "../connect/kinds.ts";
 import { messageOf } from "../connect/lookups.ts";
 import { MESSAGE } from "../connect/options.ts";
 import { messageNumber } from "../framework/arguments.ts";
@@ -22,7 +22,7 @@ export const commands: Commands = {
     },
   }),
 
-  delete: inRoom({
+  delete: managingRoom({
     help: "delete messages",
     takes: { seqs: rest("<message...>", "message numbers", messageNumber) },
     async run({ seqs }, { call, print, roomId }) {

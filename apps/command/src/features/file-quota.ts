@@ -1,4 +1,6 @@
 // How much room all files may take.
+
+import { administers } from "@parley/client";
 import { UsageError } from "@parley/platform/usage-error";
 import { LIMITS, ParleyError } from "@parley/protocol";
 import { bytes } from "@parley/server/config/values";
@@ -13,7 +15,7 @@ const QUOTA = bytes(LIMITS.fileQuotaBytesMin, LIMITS.fileQuotaBytesMax);
 
 export const commands: Commands = {
   "file-quota": signedIn({
-    help: "show file storage use, or set its limit (instance owner)",
+    help: "show file storage use, or set its limit (admins)",
     takes: { quota: rest("[size...]", "new limit, e.g. 20GB or 50 GiB").map(quotaOf) },
     check: (flags) => flags.quota !== undefined && tellWhichCluster(flags),
     async run({ quota }, { call, print }) {
@@ -33,7 +35,7 @@ function quotaOf(words: readonly string[]): number | undefined {
 
 async function fileUse(call: Connected["call"]) {
   const own = await call("getAccount");
-  if (own.account?.owner !== true) {
+  if (!administers(own.account)) {
     const message = "Only the instance owner can see file storage use.";
     throw new ParleyError("PERMISSION_DENIED", message);
   }

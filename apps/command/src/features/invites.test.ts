@@ -1,6 +1,6 @@
 import type { ParleyClient } from "@parley/client";
 import { expect, test } from "vitest";
-import { linkOf } from "./invites.ts";
+import { linkOf } from "../connect/links.ts";
 
 const linkAt = (pages: readonly string[], isSecure: boolean) =>
   linkOf({ state: { pages } } as ParleyClient, "/join#s", isSecure);

@@ -3,6 +3,7 @@ import { invitePath, newSecret, type ParleyClient } from "@parley/client";
 import { type Invite, LIMITS } from "@parley/protocol";
 import type { Caller } from "../connect/connection.ts";
 import { signedIn } from "../connect/kinds.ts";
+import { linkLine } from "../connect/links.ts";
 import { ownRoom } from "../connect/lookups.ts";
 import { fromOne, UNIT_MS, wholeNumber, wholeUnits } from "../framework/arguments.ts";
 import { argument, type Commands, option } from "../framework/entry.ts";
@@ -99,18 +100,6 @@ function inviteLines(client: ParleyClient, path: string, isSecure: boolean): str
     "Anyone with this link can join. Copy it now; you won't see it again:",
     linkLine(client, path, isSecure),
   ];
-}
-
-/** The link, at one of the nodes that serve the page. */
-export function linkOf(client: ParleyClient, path: string, isSecure: boolean): string | undefined {
-  const [page] = client.state.pages;
-  if (page === undefined) return undefined;
-  // A `public_url` has its own scheme.
-  return page.includes("://") ? page + path : `${isSecure ? "https" : "http"}://${page}${path}`;
-}
-
-export function linkLine(client: ParleyClient, path: string, isSecure: boolean): string {
-  return `  ${linkOf(client, path, isSecure) ?? `${path} (append this to the web app's address)`}`;
 }
 
 function inviteTable(invites: readonly Invite[]): readonly string[] {

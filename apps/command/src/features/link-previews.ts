@@ -4,7 +4,7 @@ import { argument, type Commands } from "../framework/entry.ts";
 
 export const commands: Commands = {
   "link-previews": signedIn({
-    help: "show whether links get previews, or change it (instance owner)",
+    help: "show whether links get previews, or change it (admins)",
     takes: { value: argument("[value]", "new value").oneOf(["on", "off"]) },
     async run({ value }, { call, print }) {
       if (value !== undefined) await call("setLinkPreviews", { enabled: value === "on" });

@@ -3,6 +3,7 @@ import { newSecret, passwordPath, passwordSecretIn } from "@parley/client";
 import { UsageError } from "@parley/platform/usage-error";
 import { LIMITS } from "@parley/protocol";
 import { asGuest, signedIn } from "../connect/kinds.ts";
+import { linkLine } from "../connect/links.ts";
 import { ACCOUNT } from "../connect/options.ts";
 import { newPassword, passwordFor } from "../connect/sign-in.ts";
 import { UNIT_MS, wholeUnits } from "../framework/arguments.ts";
@@ -10,7 +11,6 @@ import { argument, type Commands, option } from "../framework/entry.ts";
 import { SAFER } from "../framework/secrets.ts";
 import { slash } from "../terminal/slash.ts";
 import { printable } from "../text/format.ts";
-import { linkLine } from "./invites.ts";
 
 const LINK_HOURS_MAX = LIMITS.passwordLinkTtlMsMax / UNIT_MS.h;
 const NEW_PASSWORD = option("--new-password <password>", `new password; ${SAFER}`);

@@ -10,7 +10,7 @@ import { typed } from "../text/json.ts";
 
 export const commands: Commands = {
   registration: unconnected({
-    help: "show who can sign up, or change it (instance owner)",
+    help: "show who can sign up, or change it (admins)",
     takes: { mode: argument("[mode]", "new value").oneOf(MODE_NAMES) },
     async run({ mode, ...flags }) {
       const connect: typeof withAccount = mode === undefined ? withGuest : withAccount;
@@ -28,7 +28,7 @@ export const commands: Commands = {
 export const slashCommands = [
   slash(
     "/registration [open|invite-only|closed]",
-    "show or set who can sign up (instance owner)",
+    "show or set who can sign up (admins)",
     async ({ client, out }, args) => {
       const name = args.choice(MODE_NAMES);
       const { mode } = name

@@ -1,7 +1,7 @@
 // What admins and owners change about a room.
 import { UsageError } from "@parley/platform/usage-error";
 import { RoomHistory, RoomVisibility } from "@parley/protocol";
-import { inRoom } from "../connect/kinds.ts";
+import { managingRoom } from "../connect/kinds.ts";
 import { type Commands, option, YES } from "../framework/entry.ts";
 import { confirmDeletion } from "../framework/prompt.ts";
 import { slash } from "../terminal/slash.ts";
@@ -19,7 +19,7 @@ const HISTORIES = {
 } as const;
 
 export const commands: Commands = {
-  "update-room": inRoom({
+  "update-room": managingRoom({
     help: "change a room's name or topic (admins), or who can read it (owners)",
     takes: {
       name: option("--name <name>", "new name"),
@@ -47,7 +47,7 @@ export const commands: Commands = {
     },
   }),
 
-  "delete-room": inRoom({
+  "delete-room": managingRoom({
     help: "delete a room and all its messages (room owners)",
     takes: { yes: YES },
     async run({ yes }, { call, print, roomId, title }) {

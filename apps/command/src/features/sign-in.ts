@@ -2,15 +2,23 @@
 
 import { pc } from "@parley/platform/colours";
 import type { LoginSession } from "@parley/protocol";
+import { BROWSER, signInByBrowser, wantsBrowser } from "../connect/browser-sign-in.ts";
 import { asGuest, signedIn } from "../connect/kinds.ts";
 import { INVITE, inviteSecretOf } from "../connect/registration.ts";
 import { savedSignIns } from "../connect/saved-sign-ins.ts";
-import { logIn, newPassword, passwordFor, saveSignIn, usernameFor } from "../connect/sign-in.ts";
+import {
+  deviceName,
+  logIn,
+  newPassword,
+  passwordFor,
+  saveSignIn,
+  usernameFor,
+} from "../connect/sign-in.ts";
 import { fromOne } from "../framework/arguments.ts";
 import { argument, type Commands, group, option, YES } from "../framework/entry.ts";
 import { confirmDeletion } from "../framework/prompt.ts";
 import { slash } from "../terminal/slash.ts";
-import { shortTime } from "../text/format.ts";
+import { dayName, printable, shortTime } from "../text/format.ts";
 import { typed } from "../text/json.ts";
 import { roomTitle, unreadText } from "../text/rooms.ts";
 import { formatTable } from "../text/table.ts";
@@ -47,7 +55,16 @@ export const commands: Commands = {
 
   login: asGuest({
     help: "sign in and stay signed in",
+    takes: {
+      browser: BROWSER,
+      code: option("--code <code>", "from your authenticator app, or a recovery code"),
+    },
     async run(flags, connected) {
+      if (await wantsBrowser(flags, connected)) {
+        const reply = await signInByBrowser(connected, deviceName());
+        saveSignIn(connected, reply.revision, reply.account);
+        return connected.print(reply, `Signed in as ${printable(reply.account?.username ?? "")}.`);
+      }
       const { username, reply } = await logIn(flags, connected);
       saveSignIn(connected, reply.revision);
       connected.print(reply, `Signed in as ${username}: ${unreadText(reply)}.`);
@@ -120,6 +137,7 @@ function sessionTable(sessions: readonly LoginSession[]): readonly string[] {
     ["id", ({ id }) => id, "right"],
     ["device", ({ device }) => device || "-"],
     ["since", ({ createdAtMs }) => shortTime(createdAtMs)],
+    ["last used", ({ usedAtMs, createdAtMs }) => dayName(usedAtMs ?? createdAtMs)],
     ["until", ({ expiresAtMs }) => shortTime(expiresAtMs)],
     ["", ({ current }) => (current ? pc.green("this one") : "")],
   ]);

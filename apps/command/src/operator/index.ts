@@ -16,6 +16,7 @@ export const OPERATOR: Catalog = {
   ],
   "Back up and repair": [
     ["backup backup-key backups restore verify", () => import("./backup.ts")],
+    ["make-owner", () => import("./make-owner.ts")],
     ["rejoin", () => import("./rejoin.ts")],
     ["recover", () => import("./recover.ts")],
   ],

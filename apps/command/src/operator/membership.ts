@@ -163,7 +163,7 @@ function splitArguments(flags: ChangeFlags, min: number, max: number, usage: str
 }
 
 /** Retries until the timeout, as long as the refusal says when to. */
-async function change<M extends Method>(from: Asked, method: M, request: RequestTo<M>) {
+export async function change<M extends Method>(from: Asked, method: M, request: RequestTo<M>) {
   const deadline = performance.now() + from.timeoutMs;
   for (;;) {
     const options = { ...from, timeoutMs: deadline - performance.now() };

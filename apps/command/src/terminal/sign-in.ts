@@ -3,13 +3,21 @@ import { createHash } from "node:crypto";
 import { QUORUM_PATIENCE_MS } from "@parley/client";
 import type { TlsOptions } from "@parley/client/grpc";
 import { UsageError } from "@parley/platform/usage-error";
-import { ParleyError, StatusCode } from "@parley/protocol";
+import { type LoginResponse, ParleyError, StatusCode } from "@parley/protocol";
+import { signInByBrowser } from "../connect/browser-sign-in.ts";
 import { type Connected, onRefusal, withGuest } from "../connect/connection.ts";
 import type { CommonFlags } from "../connect/options.ts";
 import { inviteSecretOf, MODES, registrationText } from "../connect/registration.ts";
 import { savedSignIns } from "../connect/saved-sign-ins.ts";
 import { serversOf, whereSignedIn } from "../connect/servers.ts";
-import { deviceName, extendSignIn, newPassword, passwordFor, resumed } from "../connect/sign-in.ts";
+import {
+  deviceName,
+  extendSignIn,
+  newPassword,
+  passwordFor,
+  resumed,
+  withCode,
+} from "../connect/sign-in.ts";
 import { resolveTrust } from "../connect/trust.ts";
 import { ask, askHidden, isInteractive } from "../framework/prompt.ts";
 
@@ -27,6 +35,7 @@ export interface ChatFlags extends CommonFlags {
   readonly register: boolean;
   /** The link of an invite. */
   readonly invite?: string;
+  readonly browser?: boolean;
   readonly typing: boolean;
 }
 
@@ -88,8 +97,9 @@ async function authenticate(flags: ChatFlags, username: string, connected: Conne
     return /^y(es)?$/i.test(answer) ? await register() : undefined;
   };
   if (flags.register) return await register();
-  const logIn = () => client.login({ username, password, device: deviceName() }, { deadlineMs });
-  const reply = isInteractive() ? patiently(logIn) : logIn();
+  const logIn = (code?: string) =>
+    client.login({ username, password, code, device: deviceName() }, { deadlineMs });
+  const reply = withCode((code) => (isInteractive() ? patiently(() => logIn(code)) : logIn()));
   return await reply.catch(onRefusal("WRONG_CREDENTIALS", offerToRegister));
 }
 
@@ -104,13 +114,19 @@ async function enter(flags: ChatFlags, suggested: string, connected: Connected) 
       if (!isFixable || !isDialog(flags) || attempt === ATTEMPTS_MAX) throw cause;
       return tell(cause.message);
     });
-    if (reply === undefined) continue;
-    const { clusterId, revision: seenRevision, nodes: servers } = connected.client.state;
-    const { token, revision: tokenRevision, account } = reply;
-    const key = `${clusterId}-${(account?.username ?? username).toLowerCase()}`;
-    return { token, tokenRevision, clusterId, seenRevision, servers, key, isOwn: true };
+    if (reply !== undefined) return ownSignIn(connected, reply);
   }
   throw new UsageError("Couldn't sign in.");
+}
+
+function ownSignIn(
+  { client }: Connected,
+  reply: Pick<LoginResponse, "token" | "revision" | "account">,
+) {
+  const { clusterId, revision: seenRevision, nodes: servers } = client.state;
+  const { token, revision: tokenRevision, account } = reply;
+  const key = `${clusterId}-${account?.username.toLowerCase()}`;
+  return { token, tokenRevision, clusterId, seenRevision, servers, key, isOwn: true };
 }
 
 /** Rejects with a UsageError or ParleyError when nobody could be signed in. */
@@ -123,6 +139,11 @@ export async function signInToChat(given: ChatFlags): Promise<ChatSignIn> {
     const key = `token-${createHash("sha256").update(token).digest("hex").slice(0, 16)}`;
     const unknown = { tokenRevision: 0, clusterId: "", seenRevision: 0 };
     return { ...unknown, token, servers, key, isOwn: false, tls };
+  }
+  if (flags.browser) {
+    const confirm = async (connected: Connected) =>
+      ownSignIn(connected, await signInByBrowser(connected, deviceName()));
+    return { ...(await withGuest(flags, confirm)), tls };
   }
   const wantsNewSignIn = flags.register || flags.password !== undefined;
   if (!wantsNewSignIn) await extendSignIn(flags);

@@ -36,3 +36,8 @@ export function mutedText(member: { readonly writeForbiddenUntilMs: number }): s
   const untilMs = member.writeForbiddenUntilMs;
   return untilMs === 0 ? "muted" : `muted until ${shortTime(untilMs)}`;
 }
+
+/** Empty for a member. */
+export function roleText(account: Account | undefined): string {
+  return (["owner", "admin", "guest"] as const).find((role) => account?.[role]) ?? "";
+}

@@ -7,8 +7,9 @@ import { codecOf, fromJson } from "@parley/protocol/from-json";
 import { type MessageName, toJson } from "@parley/protocol/json";
 import { ClusterService } from "@parley/protocol/services";
 import { bearerOf, type Exchange } from "../http/exchange.ts";
+import { ready } from "../http/visit.ts";
 import { systemClock } from "../system/clock.ts";
-import { ready, refuse } from "./errors.ts";
+import { refuse } from "./errors.ts";
 import type { ApiParts } from "./routes.ts";
 
 interface Operation {

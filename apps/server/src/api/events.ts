@@ -4,8 +4,9 @@ import type { FrameSink } from "@parley/chat/service";
 import { Event, LIMITS, messageOf, ParleyError, SubscribeRequest } from "@parley/protocol";
 import { toJson } from "@parley/protocol/json";
 import { bearerOf, type Exchange } from "../http/exchange.ts";
+import { ready } from "../http/visit.ts";
 import { systemClock } from "../system/clock.ts";
-import { errorJson, ready, refuse } from "./errors.ts";
+import { errorJson, refuse } from "./errors.ts";
 import type { ApiParts } from "./routes.ts";
 
 /** Proxies end a connection that is silent for a minute. */

@@ -1,13 +1,9 @@
-// The routes of Parley's own HTTP API. What answers them needs the descriptors, which are large, so
-// it is loaded with the first request.
-import type { NodeServices } from "@parley/node";
 import { LIMITS } from "@parley/protocol";
 import type { MemberOrigins } from "../http/member-origins.ts";
 import type { Route } from "../http/route.ts";
+import type { ChatParts } from "../http/visit.ts";
 
-export interface ApiParts {
-  /** Undefined until the node belongs to a cluster. */
-  readonly services: () => NodeServices | undefined;
+export interface ApiParts extends ChatParts {
   readonly origins: MemberOrigins;
 }
 

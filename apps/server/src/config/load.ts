@@ -7,6 +7,7 @@ import { reasonOf } from "@parley/platform/errors";
 import * as v from "valibot";
 import { formatAddress } from "./addresses.ts";
 import { checkNodes, checkReach } from "./checks.ts";
+import type { MailConfig, SignOnConfig } from "./company.ts";
 import { ConfigError } from "./config-error.ts";
 import {
   AUTOPILOT_DEAD_SECONDS,
@@ -83,6 +84,10 @@ export interface ClusterConfig {
   readonly metricsFor: Networks | undefined;
   /** Its paths are absolute, and its times in seconds. */
   readonly backup: BackupConfig | undefined;
+  /** The same holds for these two. */
+  readonly signOn: SignOnConfig | undefined;
+  readonly mail: MailConfig | undefined;
+  readonly sealingSecretFile: string | undefined;
   /** Undefined: turned off. */
   readonly push: PushConfig | undefined;
   /** Private networks that apps' request URLs may lead into. */
@@ -148,6 +153,15 @@ function backupIn(folder: string, backup: BackupConfig): BackupConfig {
     ...backup,
     to: to.startsWith("s3://") ? to : pathIn(folder, to),
     credentials_file: file && pathIn(folder, file),
+  };
+}
+
+function companyIn(folder: string, { sign_on, mail, sealing_secret_file }: ConfigFile) {
+  const absolute = (path?: string) => path && pathIn(folder, path);
+  return {
+    signOn: sign_on && { ...sign_on, client_secret_file: absolute(sign_on.client_secret_file) },
+    mail: mail && { ...mail, password_file: absolute(mail.password_file) },
+    sealingSecretFile: absolute(sealing_secret_file),
   };
 }
 
@@ -281,6 +295,7 @@ function parse(file: string, text: string, options: ParseOptions): ClusterConfig
     proxies: new Networks([...LOOPBACK, ...(parsed.http?.trusted_proxies ?? [])]),
     metricsFor: parsed.http?.metrics_for && new Networks(parsed.http.metrics_for),
     backup: parsed.backup && backupIn(dirname(file), parsed.backup),
+    ...companyIn(dirname(file), parsed),
     push: pushOf(parsed),
     appNetworks: new Networks(parsed.apps?.allow_networks ?? []),
     previewNetworks: new Networks(parsed.link_previews?.allow_networks ?? []),

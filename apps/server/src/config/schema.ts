@@ -5,6 +5,7 @@ import { DEFAULT_TUNING as TUNING } from "@parley/chat/config";
 import { attempt } from "@parley/platform/errors";
 import * as v from "valibot";
 import { parseAddress } from "./addresses.ts";
+import { mailSettings, signOnSettings } from "./company.ts";
 import {
   AUTOPILOT_DEAD_SECONDS,
   CA_FILE,
@@ -340,6 +341,15 @@ const entries = {
     ),
   }),
   backup: v.optional(backup),
+  sign_on: v.optional(signOnSettings),
+  mail: v.optional(mailSettings),
+  sealing_secret_file: v.optional(
+    about(
+      text("a path"),
+      "A secret, the same on all nodes, without which second factors can't be read from a backup.",
+      "`PARLEY_SEALING_SECRET`, or none",
+    ),
+  ),
   push: optionalSection({
     enabled: about(yesOrNo, "Whether push notifications are sent.", "true"),
     contact: about(

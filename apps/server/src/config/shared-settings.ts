@@ -11,10 +11,12 @@ function backupText({ to, every, keep, encrypt_to: keys }: BackupConfig): string
 /** A witness serves no clients and takes no backups. */
 export function sharedSettings(config: ClusterConfig, self: ServerNode): Record<string, string> {
   if (self.isWitness) return {};
-  const { backup, push, metricsFor, proxies, tuning } = config;
+  const { backup, signOn, mail, push, metricsFor, proxies, tuning } = config;
   return {
     public_url: self.httpAddress.includes("://") ? "one" : "none",
     backup: backup === undefined ? "none" : backupText(backup),
+    sign_on: signOn?.issuer ?? "none",
+    mail: mail?.from ?? "none",
     "push.enabled": String(push !== undefined),
     "http.metrics_for": metricsFor?.text ?? "everybody",
     "http.trusted_proxies": proxies.text,

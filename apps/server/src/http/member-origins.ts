@@ -37,6 +37,10 @@ export class MemberOrigins {
     return `the page comes from ${origin}, which is not a member of this cluster`;
   }
 
+  has(origin: string): boolean {
+    return this.#all().has(origin);
+  }
+
   /** This node's, or the public one. Empty until the node knows where it listens. */
   get first(): string {
     return this.#originsOf(this.#parts.httpAddresses())[0] ?? "";

@@ -37,7 +37,8 @@ const ENCODINGS = [
   { encoding: "gzip", suffix: ".gz" },
 ] as const;
 /** Routes that the page handles itself. */
-const PAGES = /^\/(?:r\/\d+(?:\/\d+)?\/?|join|password|activity|threads|catch-up|later|direct)?$/;
+const PAGES =
+  /^\/(?:r\/\d+(?:\/\d+)?\/?|join|password|sign-on|device|admin|activity|threads|catch-up|later|direct)?$/;
 
 export class WebApp {
   readonly #files: ReadonlyMap<string, WebFile>;

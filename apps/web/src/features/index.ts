@@ -28,6 +28,7 @@ export { search } from "./search/feature.tsx";
 export { shortcuts } from "./shortcuts/feature.tsx";
 export { status } from "./status/feature.tsx";
 export { switcher } from "./switcher/feature.tsx";
+export { team } from "./team/feature.ts";
 export { theme } from "./theme/feature.ts";
 export { threads } from "./threads/feature.ts";
 export { typing } from "./typing/feature.ts";

@@ -61,6 +61,18 @@ export function useClient<T>(select: (client: ParleyClient) => T): T {
   return useSyncExternalStore(subscribe, get, get);
 }
 
+/** Whether something holds for the user's own account. False until that is known. */
+export function useOwnAccount(holds: (account: Account) => boolean | undefined): boolean {
+  const account = useAccount(
+    useChat().accountId,
+    useClient(({ account }) => account),
+  );
+  return account !== undefined && holds(account) === true;
+}
+
+export const useAdministers = () => useOwnAccount(({ owner, admin }) => owner || admin);
+export const useIsGuest = () => useOwnAccount(({ guest }) => guest);
+
 /** Whether an admin has muted the user. Re-renders when the mute expires. */
 export function useMayNotWrite(room: Room): boolean {
   const chat = useChat();

@@ -23,6 +23,13 @@ export function lazyPart<Props extends object>(
   };
 }
 
+/** For a part in a folder `on-demand`, which few people ever open. Only they fetch it. */
+export function partOnDemand<Props extends object>(load: () => Promise<FC<Props>>) {
+  const Part = lazyPart(load);
+  loaders.pop();
+  return Part;
+}
+
 /** Fetches all lazy parts early, in case the node that served the page dies. */
 export function fetchParts(): void {
   for (const load of loaders) load().catch(() => {});

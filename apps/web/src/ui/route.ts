@@ -5,7 +5,7 @@ import { type MouseEvent, useEffect, useEffectEvent, useSyncExternalStore } from
 import { Store } from "../chat/store.ts";
 
 /** What the page can show in the place of a room. The server and the worker list them too. */
-const VIEWS = ["activity", "threads", "catch-up", "later", "direct"] as const;
+const VIEWS = ["activity", "threads", "catch-up", "later", "direct", "admin", "device"] as const;
 export type ViewName = (typeof VIEWS)[number];
 
 export interface Route {

@@ -1,11 +1,11 @@
 // Profiles, the directory of accounts, and deleting one's account.
 import { LIMITS, ParleyError, RoomRemovalReason } from "@parley/protocol";
-import { ensure, isId } from "../checks.ts";
+import { administers, ensure, isId, noAccount } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { keptAfterAccount } from "../feature.ts";
-import { read, write } from "../operation.ts";
+import { type Act, read, write } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
-import { membershipOf } from "../state/access.ts";
+import { knows, membershipOf } from "../state/access.ts";
 import type { Source } from "../state/catch-up.ts";
 import { chunked, LAST_ID, pending } from "../state/catch-up.ts";
 import type { ApplyContext, Rows } from "../state/context.ts";
@@ -49,6 +49,7 @@ const deleteAccount = write("deleteAccount", {
   },
   check: ({ credentialsRevision }) => ensure(isId(credentialsRevision), "No credentials revision."),
   retryKey: () => [],
+  audit: (_, context) => deletion(context, context.caller.accountId),
   apply(context, account, { credentialsRevision }) {
     const { state } = context;
     checkPasswordUnchanged(account, credentialsRevision);
@@ -60,6 +61,13 @@ const deleteAccount = write("deleteAccount", {
     eraseAccount(context, account);
   },
 });
+
+/** It keeps the name if an admin is involved, who could otherwise hide what they have done. */
+export function deletion({ state, caller }: ApplyContext, accountId: number): Act {
+  const isNamed = administers(state.account(caller.accountId));
+  const detail = isNamed ? (state.account(accountId)?.username ?? "") : "";
+  return { action: "account.delete", accountId, detail };
+}
 
 export function eraseAccount(context: ApplyContext, account: AccountRow): void {
   const { state } = context;
@@ -79,11 +87,14 @@ export function eraseAccount(context: ApplyContext, account: AccountRow): void {
 }
 
 const listAccounts = read("listAccounts", {
-  answer({ db }, _account, request) {
+  answer(context, asker, request) {
     const size = pageSize(request.pageSize, LIMITS.accountsPageDefault, LIMITS.accountsPageMax);
     const pattern = foldPattern(cleanUsername(request.pattern));
     const list = ["accounts", pattern];
-    const rows = db.iterate(BY_NAME, positionOf(list, request.pageToken));
+    // Left out before paging, since a page's token holds the last name that was looked at.
+    const rows = context.db
+      .iterate(BY_NAME, positionOf(list, request.pageToken))
+      .filter((row) => knows(context, asker, row));
     const nameOf = (row: AccountRow) => row.usernameKey ?? "";
     const isWanted = (row: AccountRow) => fitsPattern(pattern, nameOf(row));
     const [page, nextPageToken] = scanPage(list, rows, size, nameOf, isWanted);
@@ -97,13 +108,13 @@ const getAccount = read("getAccount", {
   answer(context, own, { accountId, username }) {
     const isByName = accountId === 0 && username !== "";
     const row = isByName ? context.accountByName(username) : context.account(accountId || own.id);
-    if (row === undefined) throw new ParleyError("ACCOUNT_NOT_FOUND", "There is no such account.");
+    if (!knows(context, own, row)) throw noAccount();
     const fileBytes = row.id === own.id ? context.db.number(FILE_BYTES_OF_ACCOUNT, own.id) : 0;
     return { account: accountView(row), fileBytes };
   },
   complete(response, node, actor) {
     node.markOnline([response.account]);
-    if (!response.account?.owner || response.account.id !== actor.accountId) return;
+    if (!administers(response.account) || response.account?.id !== actor.accountId) return;
     response.allFileBytes = node.accessCache.fileUse.bytes;
     response.allFileBytesMax = node.accessCache.fileUse.quotaBytes;
   },
@@ -113,10 +124,11 @@ const CHANGED_ACCOUNTS = ACCOUNTS.where(
   "changed_revision > 0 AND (changed_revision, id) > (?, ?) ORDER BY changed_revision, id LIMIT ?",
 );
 
-function* accountChanges(rows: Rows, base: number): Source {
+function* accountChanges(rows: Rows, viewer: AccountRow, base: number): Source {
   let after = [base, LAST_ID];
   for (const account of chunked(rows, CHANGED_ACCOUNTS, () => after)) {
     after = [account.changedRevision, account.id];
+    if (!knows(rows, viewer, account)) continue;
     yield pending(account.changedRevision, (at) => accountChangedEvent(at, account));
   }
 }
@@ -130,5 +142,5 @@ export const ACCOUNTS_FEATURE: Feature = {
       "`deleteAccount` has `RememberedRequests` forget them, since it counts them.",
     ),
   ],
-  catchUp: ({ rows, after }) => [accountChanges(rows, after)],
+  catchUp: ({ rows, account, after }) => [accountChanges(rows, account, after)],
 };

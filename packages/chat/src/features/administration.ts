@@ -1,27 +1,43 @@
-// The instance's owner creates accounts, deactivates them, and hands the instance over.
+// Admins create, rename, deactivate and delete accounts, and end their sign-ins.
 import { LIMITS } from "@parley/protocol";
-import { accountDeactivated, checkAccountId, checkSecretHash, ensure, isId } from "../checks.ts";
+import { checkAccountId, checkRank, checkSecretHash, ensure, isId } from "../checks.ts";
 import type { Feature } from "../feature.ts";
-import { write } from "../operation.ts";
-import { accountOf, isDirect, membershipOf } from "../state/access.ts";
-import { ACCOUNTS } from "../state/tables.ts";
+import { everyField, write } from "../operation.ts";
+import { accountOf, isDirect, isInUse, membershipOf, personOf } from "../state/access.ts";
+import type { ApplyContext } from "../state/context.ts";
+import { ACCOUNTS, type AccountRow } from "../state/tables.ts";
 import { accountView } from "../state/views.ts";
-import { STATE_VERSION_0_2_0 } from "../state-version.ts";
-import { LINES, validateSecret } from "../text.ts";
-import { dropInvitesTo } from "./invites.ts";
+import { STATE_VERSION_0_2_0, STATE_VERSION_0_3_0 } from "../state-version.ts";
+import {
+  checkLine,
+  foldName,
+  LINES,
+  validateDisplayName,
+  validateSecret,
+  validateUsername,
+} from "../text.ts";
+import { deletion, eraseAccount } from "./accounts.ts";
+import { changed } from "./audit.ts";
+import { dropFactor } from "./factor-checks.ts";
+import { unlink } from "./identities.ts";
+import { checkEmail, checkEmailFree, saveEmail, validateEmail } from "./mail-store.ts";
 import { passOwnership } from "./membership.ts";
-import { saveWithLink } from "./passwords.ts";
-import { checkNames, checkUsernameFree, normaliseNames } from "./registration.ts";
+import { NO_LINK, saveWithLink } from "./passwords.ts";
+import { closeSignIn } from "./sign-ins.ts";
 import { NO_STATUS } from "./status.ts";
-
-const NO_LINK = { linkHash: "", linkExpiresAtMs: 0 };
+import { checkNames, checkUsernameFree, normaliseNames } from "./usernames.ts";
 
 const createAccount = write("createAccount", {
-  since: STATE_VERSION_0_2_0,
+  since: ({ guest, email }) => (guest || email ? STATE_VERSION_0_3_0 : STATE_VERSION_0_2_0),
   // `AskedNode.write` would look the username up.
   async serve(node, { secret, requestId, ...rest }, caller, actor) {
     const secretHash = node.authentication.hashOf(validateSecret(secret));
-    const draft = { ...rest, secretHash, ttlMs: rest.ttlMs || LIMITS.firstLinkTtlMsDefault };
+    const draft = {
+      ...rest,
+      email: rest.email && validateEmail(rest.email),
+      secretHash,
+      ttlMs: rest.ttlMs || LIMITS.firstLinkTtlMsDefault,
+    };
     const command = node.command("createAccount", draft, actor, node.requestId(requestId));
     return (await node.submit(command, caller)).response;
   },
@@ -29,19 +45,38 @@ const createAccount = write("createAccount", {
   normalised: LINES.username.what,
   check(command) {
     checkNames(command);
+    checkEmail(command.email);
     checkSecretHash(command.secretHash);
     const isInRange = isId(command.ttlMs) && command.ttlMs <= LIMITS.firstLinkTtlMsMax;
     ensure(isInRange, "A new account's link lasts at most 90 days.");
   },
-  retryKey: (one) => [one.usernameKey, one.displayName, one.secretHash, one.ttlMs, one.renewLink],
-  by: "owner",
+  retryKey: (one) => [
+    one.usernameKey,
+    one.displayName,
+    one.secretHash,
+    one.ttlMs,
+    one.renewLink,
+    one.guest || undefined,
+    one.email || undefined,
+  ],
+  by: "admin",
   action: "create accounts",
-  apply(context, _owner, command) {
+  audit: ({ usernameKey, guest, renewLink }, { state, revision }) => {
+    const accountId = state.usernameKeys.get(usernameKey)?.id;
+    if (accountId === undefined)
+      return { action: "account.create", accountId: revision, detail: guest ? "guest" : "" };
+    return {
+      action: "account.create",
+      accountId,
+      detail: renewLink ? "existed; asked for a new link" : "existed",
+    };
+  },
+  apply(context, _admin, command) {
     const { state, revision, dateMs } = context;
-    const { username, usernameKey, displayName } = command;
+    const { username, usernameKey, displayName, guest = false, email = "" } = command;
     const existing = state.usernameKeys.get(usernameKey);
     if (existing !== undefined && !existing.bot) {
-      const hasPassword = existing.passwordHash !== "";
+      const hasPassword = isInUse(existing);
       // Under another name, the link would go to somebody else.
       const isSamePerson = existing.displayName === displayName;
       const renews = command.renewLink && isSamePerson && !hasPassword && !existing.deactivated;
@@ -49,58 +84,127 @@ const createAccount = write("createAccount", {
       return { account: accountView(existing), hasPassword, expiresAtMs };
     }
     checkUsernameFree(context, command);
-    const account = { ...ACCOUNTS.blank, id: revision, username, usernameKey, displayName };
+    checkEmailFree(context, email, 0);
+    const account = { ...ACCOUNTS.blank, id: revision, username, usernameKey, displayName, guest };
     const expiresAtMs = saveWithLink(context, account, command);
     context.saveAccount(account, { credentialsRevision: revision, createdAtMs: dateMs });
+    if (email !== "") saveEmail(context, account, email, "mapped");
+    context.tell("onAccountCreated", account);
     return { account: accountView(account), created: true, expiresAtMs };
   },
 });
 
-/** A room with an active member always has an active owner. */
 const setAccountActive = write("setAccountActive", {
   since: STATE_VERSION_0_2_0,
   check: checkAccountId,
   retryKey: ({ accountId, active }) => [accountId, active],
-  by: "owner",
+  by: "admin",
   action: "deactivate or reactivate accounts",
-  apply(context, _owner, { accountId, active }) {
-    const { state } = context;
+  audit: ({ accountId, active }) => ({
+    action: active ? "account.reactivate" : "account.deactivate",
+    accountId,
+  }),
+  apply(context, _admin, { accountId, active }) {
     const account = accountOf(context, accountId);
-    if (account.deactivated !== active) return { account: accountView(account) };
-    ensure(!account.owner, "The owner can't be deactivated. Transfer ownership first.");
-    context.tell("onAccessEnded", account);
-    context.publishAccount(account, { ...NO_LINK, ...NO_STATUS, deactivated: !active });
-    for (const roomId of [...state.roomIdsOf(accountId)].sort((x, y) => x - y)) {
-      const { room } = membershipOf(context, roomId, account);
-      if (!isDirect(room)) passOwnership(context, room);
-    }
+    setActive(context, account, active);
     return { account: accountView(account) };
   },
 });
 
-const transferOwnership = write("transferOwnership", {
-  since: STATE_VERSION_0_2_0,
-  check: checkAccountId,
-  retryKey: ({ accountId }) => [accountId],
-  by: "owner",
-  action: "transfer ownership",
-  apply(context, actor, { accountId }) {
-    const { state } = context;
-    const heir = accountOf(context, accountId);
-    if (heir.deactivated) throw accountDeactivated(heir);
-    ensure(!heir.owner, "You already own this instance.");
-    ensure(!heir.bot, "A bot can't own the instance.");
-    ensure(heir.passwordHash !== "", `${heir.username} has to set a password first.`);
-    dropInvitesTo(context, 0);
-    // The former owner knows every link's secret, and could take over those accounts.
-    const linked = [...state.usernameKeys.values()].filter(({ linkHash }) => linkHash !== "");
-    for (const account of linked.sort((x, y) => x.id - y.id)) state.saveAccount(account, NO_LINK);
-    context.publishAccount(actor, { owner: false });
-    context.publishAccount(heir, { owner: true });
-    return { account: accountView(heir) };
+/** A room with an active member always has an active owner. */
+export function setActive(context: ApplyContext, account: AccountRow, active: boolean): void {
+  if (account.deactivated !== active) return;
+  ensure(!account.owner, "The owner can't be deactivated. Transfer ownership first.");
+  context.tell("onAccessEnded", account);
+  context.publishAccount(account, { ...NO_LINK, ...NO_STATUS, deactivated: !active });
+  for (const roomId of [...context.state.roomIdsOf(account.id)].sort((x, y) => x - y)) {
+    const { room } = membershipOf(context, roomId, account);
+    if (!isDirect(room)) passOwnership(context, room);
+  }
+}
+
+const renameAccount = write("renameAccount", {
+  since: STATE_VERSION_0_3_0,
+  costUs: 2_000,
+  prepare: ({ accountId, newUsername: username, displayName }) => ({
+    accountId,
+    username,
+    displayName,
+  }),
+  normalise({ accountId, ...typed }) {
+    const username = typed.username && validateUsername(typed.username);
+    const displayName = validateDisplayName(typed.displayName, "");
+    return { accountId, username, usernameKey: foldName(username), displayName };
+  },
+  normalised: LINES.username.what,
+  check(command) {
+    checkAccountId(command);
+    checkLine(LINES.username, command.username, 0);
+    checkLine(LINES.username, command.usernameKey, command.username ? 1 : 0);
+    checkLine(LINES.displayName, command.displayName, 0);
+  },
+  retryKey: everyField,
+  by: "admin",
+  action: "rename people",
+  audit: ({ accountId, username }, { state }) => ({
+    action: "account.rename",
+    accountId,
+    detail: username ? `was ${state.account(accountId)?.username}` : "display name",
+  }),
+  apply(context, admin, { accountId, displayName, ...name }) {
+    const account = managedPerson(context, admin, accountId);
+    const former = { username: account.username, usernameKey: account.usernameKey ?? "" };
+    if (name.username) checkUsernameFree(context, name, former);
+    const kept = account.displayName === former.username ? name.username : "";
+    const shown = displayName || kept || account.displayName;
+    context.publishAccount(account, { ...(name.username && name), displayName: shown });
+    return { account: accountView(account) };
   },
 });
 
+const removeAccount = write("removeAccount", {
+  since: STATE_VERSION_0_3_0,
+  costUs: 10_000,
+  check: checkAccountId,
+  retryKey: everyField,
+  by: "admin",
+  action: "delete accounts",
+  audit: ({ accountId }, context) => deletion(context, accountId),
+  apply(context, admin, { accountId }) {
+    ensure(accountId !== admin.id, "Delete your own account in its settings.");
+    eraseAccount(context, managedPerson(context, admin, accountId));
+  },
+});
+
+const resetAccess = write("resetAccess", {
+  since: STATE_VERSION_0_3_0,
+  check: checkAccountId,
+  retryKey: everyField,
+  by: "admin",
+  action: "sign other people out",
+  audit: ({ accountId, secondFactor, provider }) => ({
+    action: "account.sign_out",
+    accountId,
+    detail: changed({
+      "removed second factor": secondFactor || undefined,
+      "disconnected provider": provider || undefined,
+    }),
+  }),
+  apply(context, admin, { accountId, secondFactor, provider }) {
+    const account = managedPerson(context, admin, accountId);
+    for (const signIn of context.state.signInsOf(accountId)) closeSignIn(context, signIn);
+    if (secondFactor) dropFactor(context, account);
+    if (provider) unlink(context, account);
+  },
+});
+
+/** Admins manage each other, so that one can be let go without the owner. */
+function managedPerson(context: ApplyContext, admin: AccountRow, accountId: number): AccountRow {
+  const account = personOf(context, accountId);
+  if (account.owner) checkRank(admin, "owner", "change the owner's account");
+  return account;
+}
+
 export const ADMINISTRATION_FEATURE: Feature = {
-  operations: [createAccount, setAccountActive, transferOwnership],
+  operations: [createAccount, setAccountActive, renameAccount, removeAccount, resetAccess],
 };

@@ -108,7 +108,7 @@ export function startListening(context: ApplyContext, accountId: number): void {
     dropOverdue(context, queue, LIMITS.appBacklogEventsMax);
     return;
   }
-  // No revision has more events than a deletion, so an app that listens again gets no number twice.
+  // Revisions have far fewer events than this, so an app that listens again gets no number twice.
   const last = revision * LIMITS.deleteSeqsMax;
   db.insert(QUEUES, { accountId, last, cursor: last, missed: 0 });
   listeners.push(accountId);

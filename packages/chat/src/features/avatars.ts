@@ -4,13 +4,13 @@ import { withoutMetadata } from "@parley/protocol/picture-metadata";
 import { JPG } from "image-size/types/jpg";
 import { PNG } from "image-size/types/png";
 import { WEBP } from "image-size/types/webp";
-import { checkOwner, denied, ensure, invalid, isWhole, tooLarge } from "../checks.ts";
+import { checkRank, denied, ensure, invalid, isWhole, tooLarge } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { erasedWithAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
 import { contentHash } from "../sql/hash.ts";
 import { blob, int, rowId, Table, text } from "../sql/table.ts";
-import { accountOf } from "../state/access.ts";
+import { knownAccount, knows } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
 import type { AccountRow } from "../state/tables.ts";
 import { accountView } from "../state/views.ts";
@@ -44,12 +44,16 @@ const setAvatar = write("setAvatar", {
     ensure(data.length === 0 || Object.hasOwn(FORMATS, mediaType), NO_PICTURE, "avatar");
   },
   retryKey: ({ data, accountId }) => [accountId, contentHash([data])],
+  audit: ({ accountId }, { caller }) =>
+    [0, caller.accountId].includes(accountId)
+      ? undefined
+      : { action: "account.picture", accountId },
   apply(context, actor, { data, accountId, mediaType }) {
-    const account = accountOf(context, accountId || actor.id);
+    const account = knownAccount(context, actor, accountId || actor.id);
     const version = data.length === 0 ? 0 : context.revision;
     if (account !== actor && !manages(context.state, actor, account.id)) {
       if (version !== 0) throw denied("You can only set your own picture.");
-      checkOwner(actor, "remove someone else's picture");
+      checkRank(actor, "admin", "remove someone else's picture");
     }
     if (version === 0) dropAvatar(context, account);
     else context.db.put(AVATARS, { accountId: account.id, version, mediaType, data });
@@ -60,8 +64,9 @@ const setAvatar = write("setAvatar", {
 });
 
 const getAvatar = read("getAvatar", {
-  answer({ db }, _account, { accountId }) {
-    const avatar = db.get(AVATARS.byKey, accountId);
+  answer(context, asker, { accountId }) {
+    if (!knows(context, asker, context.account(accountId))) return {};
+    const avatar = context.db.get(AVATARS.byKey, accountId);
     // Parley 0.2 stored pictures with their metadata.
     return avatar ? { ...avatar, data: withoutMetadata(avatar.data) } : {};
   },
@@ -71,13 +76,13 @@ function dropAvatar({ db }: ApplyContext, { id }: AccountRow): void {
   db.delete(AVATARS, db.all(AVATARS.byKey, id));
 }
 
-function checkBytes({ length }: Uint8Array): void {
+export function checkBytes({ length }: Uint8Array): void {
   const { avatarBytesMax: max } = LIMITS;
   if (length > max) throw tooLarge(`A picture can be at most ${max / 1024} KiB.`, "avatar", max);
 }
 
 /** Throws unless the header describes a small picture. The pixels are never decoded here. */
-function mediaTypeOf(data: Uint8Array): string {
+export function mediaTypeOf(data: Uint8Array): string {
   if (data.length === 0) return "";
   checkBytes(data);
   const header = headerOf(data);

@@ -2,7 +2,7 @@
 import { type BotCommand, BotCommands, ParleyError } from "@parley/protocol";
 import { CachedMap } from "../access-cache.ts";
 import { hexOf } from "../bytes.ts";
-import { denied } from "../checks.ts";
+import { administers, checkRank, denied } from "../checks.ts";
 import { blob, int, rowId, Table, text } from "../sql/table.ts";
 import { isAdmin } from "../state/access.ts";
 import type { AccessChange } from "../state/changes.ts";
@@ -14,7 +14,7 @@ export const BOTS = new Table("bots", {
   columns: {
     accountId: rowId,
     makerId: int,
-    /** The room whose admins manage this webhook; 0 = the instance's owner made the bot. */
+    /** The room whose admins manage this webhook; 0 = an admin of the instance made the bot. */
     roomId: int,
     /** See `Tokens.sealOf`. */
     sealKey: blob,
@@ -46,11 +46,16 @@ export function saveBot({ db, changes }: ApplyContext, bot: BotRow): void {
   changes.push(botChange(bot));
 }
 
-/** The instance's owner manages all bots, and a room's admins its webhooks. */
+/** The instance's admins manage all bots, and a room's admins its webhooks. */
 export function manages(rows: Rows, actor: AccountRow, botId: number): boolean {
   const bot = rows.db.get(BOTS.byKey, botId);
   if (bot === undefined || actor.bot) return false;
-  return actor.owner || isAdmin(rows.memberRow(bot.roomId, actor.id));
+  return administers(actor) || isAdmin(rows.memberRow(bot.roomId, actor.id));
+}
+
+/** A token or a request URL shows what is said in the bot's private rooms. */
+export function checkMayReadAs(actor: AccountRow, bot: BotRow): void {
+  if (bot.makerId !== actor.id) checkRank(actor, "owner", "connect somebody else's bot");
 }
 
 export function managedBot(
@@ -67,5 +72,5 @@ export function managedBot(
 }
 
 export function notManaged(): ParleyError {
-  return denied("Only the instance owner can manage bots, and a room's admins its webhooks.");
+  return denied("Only the instance's admins can manage bots, and a room's admins its webhooks.");
 }

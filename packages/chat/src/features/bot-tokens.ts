@@ -27,7 +27,7 @@ import { SIGN_INS, type SignInRow } from "../state/tables.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { validateSecret } from "../text.ts";
 import { stopListening } from "./app-events.ts";
-import { BOTS, managedBot, manages, notManaged } from "./bot-store.ts";
+import { BOTS, checkMayReadAs, managedBot, manages, notManaged } from "./bot-store.ts";
 import { closeSignIn } from "./sign-ins.ts";
 
 const {
@@ -56,13 +56,15 @@ const createBotToken = write("createBotToken", {
     ensure(isWhole(roomId) && isId(roomId) === (kind === WEBHOOK), "Only a webhook has a room.");
   },
   retryKey: ({ botId, tokenHash }) => [botId, tokenHash],
-  by: "owner",
+  by: "admin",
   action: "give bots tokens",
-  apply(context, owner, command) {
+  audit: ({ botId }) => ({ action: "bot.token_create", accountId: botId }),
+  apply(context, admin, command) {
     const { state } = context;
-    const { account, bot } = managedBot(context, owner, command.botId);
+    const { account, bot } = managedBot(context, admin, command.botId);
     // With it, the owner could read a private room whose admin only asked for a webhook.
     if (bot.roomId !== 0) throw denied("A room's webhook can't get more tokens. Add another one.");
+    checkMayReadAs(admin, bot);
     if (account.deactivated) throw accountDeactivated(account);
     if (command.kind === WEBHOOK && state.member(command.roomId, account.id) === undefined) {
       throw new ParleyError("ROOM_NOT_FOUND", `Add ${account.username} to the room first.`);
@@ -81,6 +83,10 @@ const revokeBotToken = write("revokeBotToken", {
   costUs: 10_000,
   check: ({ tokenId }) => ensure(isId(tokenId), "A token's id must be a positive number."),
   retryKey: ({ tokenId }) => [tokenId],
+  audit: ({ tokenId }, { state }) => ({
+    action: "bot.token_revoke",
+    accountId: state.signIn(tokenId)?.accountId,
+  }),
   apply(context, actor, { tokenId }) {
     const { state } = context;
     const token = state.signIn(tokenId);

@@ -12,7 +12,7 @@ import {
 import { looseName } from "@parley/protocol/text";
 import {
   checkId,
-  checkOwner,
+  checkRank,
   checkRoomId,
   checkSecretHash,
   denied,
@@ -29,13 +29,21 @@ import { ACCOUNTS, type AccountRow, type MemberRow, SIGN_INS } from "../state/ta
 import { accountView } from "../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, type Line, validateDisplayName, validateShown } from "../text.ts";
-import { eraseAccount } from "./accounts.ts";
+import { deletion, eraseAccount } from "./accounts.ts";
 import { backlogOf, startListening } from "./app-events.ts";
-import { BOTS, type BotRow, botChange, CACHED_BOTS, managedBot, saveBot } from "./bot-store.ts";
+import {
+  BOTS,
+  type BotRow,
+  botChange,
+  CACHED_BOTS,
+  checkMayReadAs,
+  managedBot,
+  saveBot,
+} from "./bot-store.ts";
 import { addToken, checkUnused, stopIfUnreachable, tokenHashOf, tokenView } from "./bot-tokens.ts";
 import { namedRoomMembership } from "./members.ts";
 import { admitMember, checkRoomLimits, endMembership, roomRemovedEvent } from "./membership.ts";
-import { checkNames, checkUsernameFree, normaliseNames } from "./registration.ts";
+import { checkNames, checkUsernameFree, normaliseNames } from "./usernames.ts";
 
 const { BOT_TOKEN_KIND_WEBHOOK: WEBHOOK } = BotTokenKind;
 const SEAL_KEY_BYTES = 32;
@@ -64,8 +72,9 @@ const createBot = write("createBot", {
     checkSecretHash(command.sealKey);
   },
   retryKey: ({ usernameKey, displayName }) => [usernameKey, displayName],
-  by: "owner",
+  by: "admin",
   action: "create bots",
+  audit: (_, { revision }) => ({ action: "bot.create", accountId: revision }),
   apply: (context, owner, command) => ({
     account: accountView(addBot(context, owner, command, 0)),
   }),
@@ -93,10 +102,12 @@ const createWebhook = write("createWebhook", {
     checkSecretHash(command.sealKey);
   },
   retryKey: ({ roomId, displayName, tokenHash }) => [roomId, displayName, tokenHash],
+  audit: ({ roomId }, { revision }) => ({ action: "webhook.create", accountId: revision, roomId }),
   apply(context, admin, command) {
     const { roomId, tokenHash } = command;
     const { room, member } = namedRoomMembership(context, roomId, admin);
     if (!isAdmin(member)) throw denied("Only room admins and owners can add webhooks.", "room");
+    checkRank(admin, "member", "add webhooks");
     const { webhooksPerRoomMax: limit } = LIMITS;
     if (context.db.all(OF_ROOM, roomId).length >= limit) {
       throw limitReached(`A room can have ${limit} webhooks. Delete one first.`, "bots", limit);
@@ -166,11 +177,13 @@ const updateBot = write("updateBot", {
     commands && BotCommands.encode(commands).finish(),
     requestUrl,
   ],
+  audit: ({ botId }) => ({ action: "bot.update", accountId: botId }),
   apply(context, actor, { botId, displayName, commands, requestUrl, signingSecret }) {
     const { account, bot } = managedBot(context, actor, botId);
     if (bot.roomId !== 0 && (commands !== undefined || requestUrl !== undefined)) {
       throw denied("A room's webhook only posts. It has no commands and no events.");
     }
+    if (requestUrl) checkMayReadAs(actor, bot);
     if (displayName && displayName !== account.displayName) {
       context.publishAccount(account, { displayName });
     }
@@ -204,6 +217,7 @@ const deleteBot = write("deleteBot", {
   costUs: 10_000,
   check: ({ botId }) => checkId(botId, "An account"),
   retryKey: ({ botId }) => [botId],
+  audit: ({ botId }, context) => ({ ...deletion(context, botId), action: "bot.delete" }),
   apply(context, actor, { botId }) {
     eraseAccount(context, managedBot(context, actor, botId).account);
   },
@@ -212,7 +226,7 @@ const deleteBot = write("deleteBot", {
 const listBots = read("listBots", {
   answer(context, asker, { roomId, pageToken }) {
     const { db } = context;
-    if (roomId === 0) checkOwner(asker, "list all bots");
+    if (roomId === 0) checkRank(asker, "admin", "list all bots");
     else if (!isAdmin(readableRoom(context, roomId, asker))) {
       throw denied("Only room admins and owners can see its webhooks.", "room");
     }

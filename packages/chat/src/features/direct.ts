@@ -15,7 +15,7 @@ import { erasedWithAccount } from "../feature.ts";
 import { write } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { int, Table } from "../sql/table.ts";
-import { accountOf, blockedByPeer, checkNotDeactivated, peopleOf } from "../state/access.ts";
+import { blockedByPeer, checkNotDeactivated, knownAccount, peopleOf } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
 import type { AccountRow, RoomRow } from "../state/tables.ts";
 import { STATE_VERSION_0_2_0, STATE_VERSION_0_3_0 } from "../state-version.ts";
@@ -45,7 +45,7 @@ const openDirect = write("openDirect", {
   retryKey: ({ accountId }) => [accountId],
   apply(context, account, { accountId }) {
     const { state } = context;
-    const peer = accountOf(context, accountId);
+    const peer = knownAccount(context, account, accountId);
     if (state.blockedBy(peer.id).has(account.id)) throw blockedByPeer();
     const ids = [...new Set([account.id, peer.id])];
     const room = state.directRoom(peopleOf(ids));
@@ -72,7 +72,8 @@ const openGroup = write("openGroup", {
     ensure(accountIds.includes(account.id), "A group must include you.");
     let room = context.state.directRoom(peopleOf(accountIds));
     if (room === undefined) {
-      for (const id of accountIds) checkMayAdd(context, account, accountOf(context, id));
+      for (const id of accountIds)
+        checkMayAdd(context, account, knownAccount(context, account, id));
       room = foundDirect(context, accountIds);
       for (const accountId of accountIds.filter((id) => id !== account.id))
         context.db.insert(GROUP_ADDS, { accountId, addedBy: account.id, roomId: room.id });

@@ -6,6 +6,7 @@ import { write } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
 import {
+  authorityIn,
   checkNotBlocked,
   checkNotMuted,
   historyFloor,
@@ -17,6 +18,7 @@ import type { ApplyContext } from "../state/context.ts";
 import type { AccountRow, MessageRow, RoomRow } from "../state/tables.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { tellApps } from "./app-events.ts";
+import { inPublic } from "./audit.ts";
 import { attachmentsWithout, dropAttached } from "./files.ts";
 import { keepPreviews } from "./link-previews.ts";
 import { correctCounts } from "./mentions.ts";
@@ -123,9 +125,16 @@ const deleteMessages = write("delete", {
     for (const seq of command.seqs) checkSeq(seq, 1);
   },
   retryKey: ({ roomId, seqs }) => [roomId, ...seqs],
+  audit({ roomId, seqs }, context) {
+    const { state, caller } = context;
+    const authors = seqs.map((seq) => state.messages.bySeq(roomId, seq)?.authorId);
+    const accountId = authors.find((id) => id !== caller.accountId);
+    const act = { action: "message.delete", roomId, accountId, detail: seqs.join(" ") };
+    return accountId === undefined ? undefined : inPublic(context, act);
+  },
   apply(context, account, command) {
     const { state, revision } = context;
-    const { room, member } = membershipOf(context, command.roomId, account);
+    const { room, member } = authorityIn(context, command.roomId, account);
     const rows: MessageRow[] = [];
     for (const seq of new Set(command.seqs)) {
       const row = state.messages.bySeq(room.id, seq);

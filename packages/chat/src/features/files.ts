@@ -159,8 +159,9 @@ const setFileQuota = write("setFileQuota", {
     ensure(isWhole(bytes, max) && bytes >= min, `The file quota must be ${min}–${max} bytes.`);
   },
   retryKey: ({ bytes }) => [bytes],
-  by: "owner",
+  by: "admin",
   action: "set the file quota",
+  audit: ({ bytes }) => ({ action: "settings.file_quota", detail: `${bytes} bytes` }),
   apply(context, _owner, { bytes }) {
     const files = fileStoreOf(context.state);
     files.setQuota(context, bytes);

@@ -17,10 +17,20 @@ test("no two tables share a tag", () => {
   expect(new Set(REPLICATED_TABLES.map(({ tag }) => tag)).size).toBe(REPLICATED_TABLES.length);
 });
 
-test("only four operations need no token", () => {
+test("only the ways in need no token", () => {
   const open = Object.values(OPERATIONS).filter(({ auth }) => auth === "none");
   const names = open.map(({ rpc }) => rpc).sort();
-  expect(names).toEqual(["GetRegistration", "Login", "Register", "UsePasswordLink"]);
+  expect(names).toEqual([
+    "AddSecondFactor",
+    "BeginSignOn",
+    "FinishSignOn",
+    "ForgotPassword",
+    "GetRegistration",
+    "Login",
+    "Register",
+    "SignInDevice",
+    "UsePasswordLink",
+  ]);
 });
 
 test("every table is declared, and one that names an account says what deleting it does", () => {

@@ -3,19 +3,25 @@ import { ACCOUNTS_FEATURE } from "./accounts.ts";
 import { ACTIVITY_FEATURE } from "./activity.ts";
 import { ADMINISTRATION_FEATURE } from "./administration.ts";
 import { APP_EVENTS_FEATURE } from "./app-events.ts";
+import { AUDIT_FEATURE } from "./audit.ts";
 import { AVATARS_FEATURE } from "./avatars.ts";
 import { BLOCKS_FEATURE } from "./blocks.ts";
 import { BOT_TOKENS_FEATURE } from "./bot-tokens.ts";
 import { BOTS_FEATURE } from "./bots.ts";
+import { CONSOLE_FEATURE } from "./console.ts";
 import { DATES_FEATURE } from "./dates.ts";
+import { DEVICES_FEATURE } from "./devices.ts";
+import { DIGESTS_FEATURE } from "./digests.ts";
 import { DIRECT_FEATURE } from "./direct.ts";
 import { EDITING_FEATURE } from "./editing.ts";
+import { EMAIL_FEATURE } from "./email.ts";
 import { FILES_FEATURE } from "./files.ts";
 import { INTERACTIONS_FEATURE } from "./interactions.ts";
 import { INVITES_FEATURE } from "./invites.ts";
 import { JOB_CURSORS_FEATURE } from "./job-cursors.ts";
 import { LATER_FEATURE } from "./later.ts";
 import { LINK_PREVIEWS_FEATURE } from "./link-previews.ts";
+import { MAIL_QUEUE_FEATURE } from "./mail-queue.ts";
 import { MEMBERS_FEATURE } from "./members.ts";
 import { MENTION_HELP_FEATURE } from "./mention-help.ts";
 import { MENTIONS_FEATURE } from "./mentions.ts";
@@ -30,20 +36,27 @@ import { POST_READS_FEATURE } from "./post-reads.ts";
 import { POSTS_FEATURE } from "./posts.ts";
 import { PREFERENCES_FEATURE } from "./preferences.ts";
 import { PROFILE_FEATURE } from "./profile.ts";
+import { PROVISIONING_FEATURE } from "./provisioning.ts";
 import { PUSH_FEATURE } from "./push.ts";
 import { PUSH_DUE_FEATURE } from "./push-due.ts";
 import { REACTIONS_FEATURE } from "./reactions.ts";
 import { REGISTRATION_FEATURE } from "./registration.ts";
+import { ROLES_FEATURE } from "./roles.ts";
 import { ROOM_EVENTS_FEATURE } from "./room-events.ts";
+import { ROOM_RULES_FEATURE } from "./room-rules.ts";
 import { ROOMS_FEATURE } from "./rooms.ts";
 import { SAVED_FEATURE } from "./saved.ts";
 import { SEARCH_FEATURE } from "./search.ts";
+import { SECOND_FACTOR_FEATURE } from "./second-factor.ts";
 import { SIDEBAR_FEATURE } from "./sidebar.ts";
 import { SIGN_INS_FEATURE } from "./sign-ins.ts";
+import { SIGN_ON_FEATURE } from "./sign-on.ts";
 import { STATUS_FEATURE } from "./status.ts";
+import { TEAM_FEATURE } from "./team.ts";
 import { THREADS_FEATURE } from "./threads.ts";
 import { UNREAD_FEATURE } from "./unread.ts";
 import { UPGRADES_FEATURE } from "./upgrades.ts";
+import { USER_GROUPS_FEATURE } from "./user-groups.ts";
 
 /**
  * Hooks and timers run in this order on every node, and catch-up gives the events of one revision
@@ -95,4 +108,17 @@ export const FEATURES: readonly Feature[] = [
   APP_EVENTS_FEATURE,
   INTERACTIONS_FEATURE,
   LINK_PREVIEWS_FEATURE,
+  ROLES_FEATURE,
+  AUDIT_FEATURE,
+  TEAM_FEATURE,
+  CONSOLE_FEATURE,
+  ROOM_RULES_FEATURE,
+  USER_GROUPS_FEATURE,
+  SECOND_FACTOR_FEATURE,
+  SIGN_ON_FEATURE,
+  DEVICES_FEATURE,
+  EMAIL_FEATURE,
+  MAIL_QUEUE_FEATURE,
+  DIGESTS_FEATURE,
+  PROVISIONING_FEATURE,
 ];

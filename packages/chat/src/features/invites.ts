@@ -2,7 +2,16 @@
 // while its maker still has the right to make it.
 import { type Invite, LIMITS, ParleyError } from "@parley/protocol";
 import { hexOf } from "../bytes.ts";
-import { checkSecretHash, denied, ensure, isId, isWhole, limitReached } from "../checks.ts";
+import {
+  administers,
+  checkRank,
+  checkSecretHash,
+  denied,
+  ensure,
+  isId,
+  isWhole,
+  limitReached,
+} from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { erasedWithAccount } from "../feature.ts";
 import { read, write } from "../operation.ts";
@@ -67,14 +76,19 @@ const createInvite = write("createInvite", {
     );
   },
   retryKey: ({ roomId, ttlMs, usesMax, secretHash }) => [roomId, ttlMs, usesMax, secretHash],
+  audit: ({ roomId }, { revision }) => ({ action: "invite.create", roomId, detail: `${revision}` }),
   apply(context, account, { roomId, ttlMs, usesMax, secretHash }) {
     const { state, db, revision, dateMs, ageMs } = context;
     if (roomId !== 0 && isDirect(membershipOf(context, roomId, account).room))
       throw membersAreFixed();
+    checkRank(account, "member", "invite people");
     if (!mayInvite(state, account.id, roomId)) {
       if (roomId !== 0)
         throw denied("Only admins and owners can create invites to a private room.", "room");
-      throw denied("Only the instance owner can create invites without a room.", "instance");
+      throw denied(
+        "Only the instance owner and admins can create invites without a room.",
+        "instance",
+      );
     }
     ensure(findInvite(state, hexOf(secretHash)) === undefined, "The secret is in use.");
     const ofMaker = dropSpent(context, db.all(OF_MAKER, account.id, ANY_ROOM));
@@ -100,10 +114,11 @@ const revokeInvite = write("revokeInvite", {
   since: VERSIONS_0_1_0.revokeInvite,
   check: ({ inviteId }) => ensure(isId(inviteId), "An invite id must be a positive number."),
   retryKey: ({ inviteId }) => [inviteId],
+  audit: ({ inviteId }) => ({ action: "invite.revoke", detail: `${inviteId}` }),
   apply({ state, db }, account, { inviteId }) {
     const invite = db.get(INVITES.byKey, inviteId);
     const member = invite && state.member(invite.roomId, account.id);
-    if (!invite || !(invite.accountId === account.id || account.owner || isAdmin(member))) {
+    if (!invite || !(invite.accountId === account.id || administers(account) || isAdmin(member))) {
       throw new ParleyError("INVITE_NOT_FOUND", "There is no such invite.");
     }
     db.delete(INVITES, [invite]);
@@ -155,11 +170,12 @@ export function inviteView(rows: Rows, { accountId, secretHash, ...shown }: Invi
   };
 }
 
-/** Members of a public room may, and admins of a private one. Without a room, only the owner. */
+/** A public room's members may, and a private one's admins. Without a room, the instance's. */
 function mayInvite(rows: Rows, accountId: number, roomId: number): boolean {
-  if (roomId === 0) return rows.account(accountId)?.owner === true;
+  const account = rows.account(accountId);
+  if (roomId === 0 || account?.guest) return administers(account);
   const [room, member] = [rows.room(roomId), rows.memberRow(roomId, accountId)];
-  if (room === undefined || member === undefined) return false;
+  if (room === undefined || member === undefined || room.archived) return false;
   return isPublic(room) ? member.role !== 0 : isAdmin(member);
 }
 

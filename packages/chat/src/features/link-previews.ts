@@ -50,8 +50,9 @@ const pictureIdOf = (messageId: number, sha256: Uint8Array) => `${messageId} ${h
 const setLinkPreviews = write("setLinkPreviews", {
   since: STATE_VERSION_0_3_0,
   retryKey: ({ enabled }) => [enabled],
-  by: "owner",
+  by: "admin",
   action: "turn link previews on or off",
+  audit: ({ enabled }) => ({ action: "settings.link_previews", detail: enabled ? "on" : "off" }),
   apply({ state, db, revision, changes }, _owner, { enabled }) {
     db.put(SETTING, { id: 1, since: enabled ? sinceOf(state) || revision : 0 });
     changes.push(LINK_PREVIEWS_ON.change(0, enabled || undefined));

@@ -10,6 +10,7 @@ import {
 import { hexOf } from "../bytes.ts";
 import {
   checkAccountId,
+  checkRank,
   checkRoomId,
   checkSecretHash,
   denied,
@@ -23,6 +24,7 @@ import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
 import {
   accountOf,
+  authorityIn,
   bannedFromRoom,
   blockedIds,
   checkNotDeactivated,
@@ -32,6 +34,7 @@ import {
   type Membership,
   membersAreFixed,
   membershipOf,
+  moderates,
   noRoom,
   readableRoom,
   visibleRoom,
@@ -49,6 +52,7 @@ import {
 } from "../state/tables.ts";
 import { accountView, writingView } from "../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
+import { inPublic } from "./audit.ts";
 import { findInvite, isInviteValid, noInvite, spendInvite } from "./invites.ts";
 import {
   admitMember,
@@ -67,6 +71,8 @@ const {
   ROOM_REMOVAL_REASON_KICKED: KICKED,
   ROOM_REMOVAL_REASON_BANNED: BANNED,
 } = RoomRemovalReason;
+
+const ROLES = ["", "member", "admin", "owner"];
 
 const peopleWho = (condition: string) =>
   MEMBERS.join(
@@ -97,15 +103,16 @@ const joinRoom = write("joinRoom", {
     if (invite === undefined) throw noInvite();
     const room = invite
       ? state.liveRoom(invite.roomId)
-      : visibleRoom(state.room(roomId), state.memberRow(roomId, account.id));
+      : visibleRoom(state.room(roomId), state.memberRow(roomId, account.id), account);
     if (room === undefined || (roomId !== 0 && roomId !== room.id)) throw noRoom();
     if (state.member(room.id, account.id) === undefined) {
       if (state.memberRow(room.id, account.id)?.banned) throw bannedFromRoom();
+      if (room.archived) throw denied("This room is archived.", "archived");
       if (invite && !isInviteValid(state, invite)) throw noInvite();
       checkRoomLimits(context, account.id, room);
       if (invite) spendInvite(context, invite);
       // An abandoned public room needs an owner again.
-      const inherits = !account.bot && !state.hasActiveMember(room.id);
+      const inherits = !account.bot && !account.guest && !state.hasActiveMember(room.id);
       admitMember(context, room, account, inherits ? ROOM_ROLE_OWNER : ROOM_ROLE_MEMBER);
     }
     return { room: ownRoomView(context, room, account) };
@@ -126,9 +133,14 @@ const inviteMember = write("inviteMember", {
   since: VERSIONS_0_1_0.inviteMember,
   check: checkMemberIds,
   retryKey: ({ roomId, accountId }) => [roomId, accountId],
+  audit({ roomId, accountId }, { state, caller }) {
+    const isByAdmin = moderates(state, state.room(roomId), state.account(caller.accountId));
+    return isByAdmin ? { action: "room.add", roomId, accountId } : undefined;
+  },
   apply(context, account, command) {
     const { state } = context;
-    const { room, member: inviter } = namedRoomMembership(context, command.roomId, account);
+    const { room, member: inviter } = namedRoomAuthority(context, command.roomId, account);
+    checkRank(account, "member", "add people");
     const invited = accountOf(context, command.accountId);
     const about = { subject: "account", named: invited.username } as const;
     const row = state.memberRow(room.id, invited.id);
@@ -154,8 +166,10 @@ const removeMember = write("removeMember", {
   since: VERSIONS_0_1_0.removeMember,
   check: checkMemberIds,
   retryKey: ({ roomId, accountId, ban }) => [roomId, accountId, ban],
+  audit: ({ roomId, accountId, ban }, context) =>
+    inPublic(context, { action: ban ? "room.ban" : "room.remove", roomId, accountId }),
   apply(context, account, { roomId, accountId, ban }) {
-    const { room, member: actor } = namedRoomMembership(context, roomId, account);
+    const { room, member: actor } = namedRoomAuthority(context, roomId, account);
     if (!isAdmin(actor)) throw denied("Only room admins and owners can remove members.", "room");
     ensure(accountId !== account.id, "To remove yourself, leave the room.");
     const target = accountOf(context, accountId);
@@ -176,9 +190,11 @@ const setRole = write("setRole", {
     ensure([1, 2, 3].includes(command.role), "The role must be member, admin or owner.");
   },
   retryKey: ({ roomId, accountId, role }) => [roomId, accountId, role],
+  audit: ({ roomId, accountId, role }, context) =>
+    inPublic(context, { action: "room.role", roomId, accountId, detail: ROLES[role] ?? "" }),
   apply(context, account, command) {
     const { state } = context;
-    const { room, member: actor } = namedRoomMembership(context, command.roomId, account);
+    const { room, member: actor } = namedRoomAuthority(context, command.roomId, account);
     if (!isOwner(actor)) {
       throw denied("Only room owners can change roles.", "room");
     }
@@ -214,7 +230,7 @@ const listMembers = read("listMembers", {
     const list = [banned ? "banned" : "members", roomId];
     const afterId = Number(positionOf(list, request.pageToken));
     const { room, role } = readableRoom(context, roomId, asker);
-    if (banned && !isAdmin({ role }))
+    if (banned && (asker.guest || !isAdmin({ role })) && !moderates(context, room, asker))
       throw denied("Only room admins and owners can see who is banned.", "room");
     const people = banned ? BANNED_PEOPLE : CURRENT_MEMBERS;
     const found = context.db.all(people, roomId, afterId, size + 1);
@@ -253,6 +269,17 @@ export function namedRoomMembership(
   const membership = membershipOf(context, roomId, account);
   if (isDirect(membership.room)) throw membersAreFixed();
   return membership;
+}
+
+/** The same for managing it. */
+export function namedRoomAuthority(
+  context: ApplyContext,
+  roomId: number,
+  account: AccountRow,
+): Membership {
+  const authority = authorityIn(context, roomId, account);
+  if (isDirect(authority.room)) throw membersAreFixed();
+  return authority;
 }
 
 export function notAMember({ username: named }: AccountRow): ParleyError {

@@ -99,6 +99,24 @@ export function admitMember(
   return member;
 }
 
+/** For the public rooms that come with an account or a user group. It skips what can't be. */
+export function joinUnasked(
+  context: ApplyContext,
+  room: RoomRow | undefined,
+  account: AccountRow,
+): void {
+  const { state } = context;
+  if (!room || room.deleted || room.archived || !isPublic(room) || account.guest) return;
+  const row = state.memberRow(room.id, account.id);
+  const isFull =
+    room.memberCount >= LIMITS.membersPerRoomMax ||
+    state.roomIdsOf(account.id).size >= LIMITS.roomsPerAccountMax;
+  if (row?.role || row?.banned || isFull) return;
+  const isAbandoned = !state.hasActiveMember(room.id);
+  admitMember(context, room, account, RoomRole.ROOM_ROLE_MEMBER);
+  if (isAbandoned) passOwnership(context, room);
+}
+
 /** Turns the row into a tombstone. */
 export function endMembership(
   context: ApplyContext,
@@ -136,8 +154,12 @@ export function exitRoom(
 /** A room without an active owner goes to its longest-standing active admin, or else member. */
 export function passOwnership(context: ApplyContext, room: RoomRow): void {
   const { state } = context;
+  const guest = ({ accountId }: MemberRow) => Number(state.account(accountId)?.guest === true);
   const order = (x: MemberRow, y: MemberRow) =>
-    y.role - x.role || x.joinedRevision - y.joinedRevision || x.accountId - y.accountId;
+    y.role - x.role ||
+    guest(x) - guest(y) ||
+    x.joinedRevision - y.joinedRevision ||
+    x.accountId - y.accountId;
   let heir: MemberRow | undefined;
   for (const member of state.membersOf(room.id)) {
     if ((heir === undefined || order(member, heir) < 0) && state.isActive(member)) heir = member;

@@ -4,11 +4,12 @@ import { foldName, looseName, namedIn } from "@parley/protocol/text";
 import type { Feature } from "../feature.ts";
 import { read } from "../operation.ts";
 import { query } from "../sql/database.ts";
-import { isDirect, readableRoom } from "../state/access.ts";
+import { isDirect, knows, readableRoom } from "../state/access.ts";
 import type { ReadContext } from "../state/context.ts";
 import type { AccountRow } from "../state/tables.ts";
 import { accountView } from "../state/views.ts";
 import { mayCallRoom } from "./mentions.ts";
+import { ALL_USER_GROUPS, groupPeopleIn, USER_GROUP_BY_NAME } from "./user-group-store.ts";
 
 type Names = [id: number, username: string, displayName: string];
 
@@ -45,7 +46,7 @@ const suggestPeople = read("suggestPeople", {
     const text = request.text.slice(0, LIMITS.displayNameBytesMax);
     const fits = matcherOf(text);
     const exact = context.accountByKey(foldName(text));
-    const ids = new Set(exact?.deactivated === false ? [exact.id] : []);
+    const ids = new Set(knows(context, asker, exact) && !exact.deactivated ? [exact.id] : []);
     const fill = (rows: Iterable<Names>) => {
       for (const names of rows) {
         if (ids.size === LIMITS.suggestedPeopleMax) return;
@@ -53,27 +54,39 @@ const suggestPeople = read("suggestPeople", {
       }
     };
     fill(context.db.iterate(MEMBER_NAMES, room.id));
-    const hasOutsiders = text !== "" && !isDirect(room);
+    const hasOutsiders = text !== "" && !isDirect(room) && !asker.guest;
     if (hasOutsiders) fill(context.db.iterate(ACCOUNT_NAMES, OUTSIDERS_SCANNED_MAX));
     const people = [...ids].flatMap((id) => context.account(id) ?? []).map(accountView);
     const members = people.filter(({ id }) => isMember(context, room.id, id));
     const outsiders = hasOutsiders ? people.filter((one) => !members.includes(one)) : [];
-    return { members, outsiders };
+    const groups = hasOutsiders ? context.db.all(ALL_USER_GROUPS) : [];
+    const fitting = groups.filter(({ id, name }) => fits([id, name, name]));
+    const userGroups = fitting.slice(0, LIMITS.suggestedPeopleMax).map(({ name }) => name);
+    return { members, outsiders, userGroups };
   },
 });
 
 const checkMentions = read("checkMentions", {
   answer(context, asker, { roomId, body }) {
     const { room, role } = readableRoom(context, roomId, asker);
-    const find = (key: string) => context.accountByKey(key);
-    const { people, isRoom } = namedIn(body.slice(0, LIMITS.bodyBytesMax), find);
+    const find = (key: string) => {
+      const account = context.accountByKey(key);
+      if (knows(context, asker, account)) return account;
+      return asker.guest ? undefined : context.db.get(USER_GROUP_BY_NAME, key)?.id;
+    };
+    const found = namedIn(body.slice(0, LIMITS.bodyBytesMax), find);
+    const people = found.people.filter((one) => typeof one !== "number");
+    const groupIds = found.people.filter((one) => typeof one === "number");
+    const called = groupPeopleIn(context, roomId, groupIds);
     const named = [...new Map(people.map((one) => [one.id, one])).values()];
     const isInside = ({ id }: AccountRow) => isMember(context, roomId, id);
     return {
       outsiders: named.filter((one) => !one.deactivated && !isInside(one)).map(accountView),
       deactivated: named.filter((one) => one.deactivated).map(accountView),
-      roomRefused: isRoom && !mayCallRoom(room, { role }),
-      excessCount: named.slice(LIMITS.mentionsMax).filter(isInside).length,
+      roomRefused: found.isRoom && !mayCallRoom(room, { role }),
+      excessCount:
+        named.slice(LIMITS.mentionsMax).filter(isInside).length +
+        called.slice(LIMITS.groupMentionPeopleMax).length,
     };
   },
 });

@@ -15,6 +15,7 @@ import type { MemberRow, MessageRow, RoomRow } from "../state/tables.ts";
 import { STATE_VERSION_0_1_0 } from "../state-version.ts";
 import { activeFollow, changeFollow } from "./threads.ts";
 import { readMarkerEvent, unreadInRoom } from "./unread-counts.ts";
+import { CACHED_USER_GROUPS, groupPeopleIn } from "./user-group-store.ts";
 
 /** For unread counts. Rows are only added. Account 0 stands for everybody. */
 export const MENTIONS = new Table("mentions", {
@@ -28,7 +29,7 @@ export const MENTIONS = new Table("mentions", {
 });
 
 export interface Mentions {
-  /** At most 50, each once, in the order of the text. */
+  /** Of accounts and user groups. At most 50, each once, in the order of the text. */
   readonly mentionIds: number[];
   readonly mentionsRoom: boolean;
 }
@@ -38,7 +39,13 @@ export const NO_MENTIONS: Mentions = { mentionIds: [], mentionsRoom: false };
 /** Finds nobody until the state version has mentions. */
 export function mentionsIn(body: string, accessCache: AccessCache): Mentions {
   if (!hasMentionSign(body) || accessCache.stateVersion < STATE_VERSION_0_1_0) return NO_MENTIONS;
-  const { people, isRoom } = namedIn(body, (key) => accessCache.accountByKey(key)?.accountId);
+  let groups: ReadonlyMap<string, number> | undefined;
+  const groupOf = (key: string) => {
+    groups ??= new Map([...CACHED_USER_GROUPS.in(accessCache)].map(([id, it]) => [it.nameKey, id]));
+    return groups.get(key);
+  };
+  const find = (key: string) => accessCache.accountByKey(key)?.accountId ?? groupOf(key);
+  const { people, isRoom } = namedIn(body, find);
   return { mentionIds: [...new Set(people)].slice(0, LIMITS.mentionsMax), mentionsRoom: isRoom };
 }
 
@@ -66,7 +73,12 @@ export function mentionsOf(
   const isSmall = room.memberCount <= LIMITS.roomMentionMembersMax;
   const toAll = command.mentionsRoom && mayCallRoom(room, member);
   const isReached = (accountId: number) => !state.blockedBy(accountId).has(member.accountId);
-  const named = [...new Set(command.mentionIds)].filter((id) => state.member(room.id, id));
+  const isGuest = state.account(member.accountId)?.guest;
+  const groupIds = isGuest ? [] : command.mentionIds.filter((id) => !state.account(id));
+  const inGroups = groupPeopleIn(state, room.id, groupIds).slice(0, LIMITS.groupMentionPeopleMax);
+  const named = [...new Set([...command.mentionIds, ...inGroups])].filter((id) =>
+    state.member(room.id, id),
+  );
   let called: MentionList = { accountIds: named.filter(isReached), room: toAll, silentIds: [] };
   let silentIds = toAll ? [] : named.filter((id) => !isReached(id));
   if (toAll && isSmall) {

@@ -10,7 +10,7 @@ import {
   type SendRequest,
   SendResponseFields,
 } from "@parley/protocol";
-import { checkId, checkSeq, ensure, isId, tooLarge } from "../checks.ts";
+import { administers, checkId, checkSeq, ensure, isId, tooLarge } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { keptAfterAccount } from "../feature.ts";
 import { type RulesOf, read, write } from "../operation.ts";
@@ -21,6 +21,7 @@ import {
   checkNotMuted,
   checkSomebodyReads,
   historyFloor,
+  isAdmin,
   type Membership,
   membershipOf,
   readableRoom,
@@ -125,17 +126,24 @@ export function addMessage(
 export function checkMaySend(
   context: ApplyContext,
   account: AccountRow,
-  { roomId, replyToSeq, afterClientMessageId: after }: SendCommand,
+  { roomId, replyToSeq, threadRootSeq, afterClientMessageId: after }: SendCommand,
 ): Membership {
   const membership = membershipOf(context, roomId, account);
   checkSomebodyReads(context, membership);
   checkNotMuted(context, membership);
   checkNotBlocked(context, membership);
+  if (membership.room.announcements && threadRootSeq === 0) checkAnnounces(membership, account);
   if (replyToSeq > membership.room.lastSeq)
     throw new ParleyError("MESSAGE_NOT_FOUND", "The message you're replying to doesn't exist.");
   if (after !== "" && !context.state.messages.isIn(roomId, account.id, after))
     throw new ParleyError("PREDECESSOR_MISSING", "The message before this one has not arrived.");
   return membership;
+}
+
+function checkAnnounces({ member }: Membership, account: AccountRow): void {
+  if (isAdmin(member) || administers(account) || account.bot) return;
+  const message = "Only admins can post in this room. You can reply in threads.";
+  throw new ParleyError("MUTED", message, { subject: "announcements" });
 }
 
 /** Spelled out, because a spread that adds fields is slow. */

@@ -9,7 +9,8 @@ import { pending, since } from "../state/catch-up.ts";
 import { type ApplyContext, memberChange } from "../state/context.ts";
 import type { MemberRow } from "../state/tables.ts";
 import { writingView } from "../state/views.ts";
-import { checkMemberIds, memberView, namedRoomMembership, notAMember } from "./members.ts";
+import { inPublic } from "./audit.ts";
+import { checkMemberIds, memberView, namedRoomAuthority, notAMember } from "./members.ts";
 
 /** A former member's mute can be lifted, but not set. */
 const muteMember = write("muteMember", {
@@ -20,9 +21,11 @@ const muteMember = write("muteMember", {
     ensure(isInRange, "Mute someone for up to 365 days, or until you unmute them.");
   },
   retryKey: ({ roomId, accountId, muted, durationMs }) => [roomId, accountId, muted, durationMs],
+  audit: ({ roomId, accountId, muted }, context) =>
+    inPublic(context, { action: muted ? "room.mute" : "room.unmute", roomId, accountId }),
   apply(context, account, command) {
     const { state, dateMs } = context;
-    const { room, member: actor } = namedRoomMembership(context, command.roomId, account);
+    const { room, member: actor } = namedRoomAuthority(context, command.roomId, account);
     if (!isAdmin(actor)) {
       throw denied("Only room admins and owners can mute members.", "room");
     }
@@ -31,7 +34,7 @@ const muteMember = write("muteMember", {
     if (row === undefined || (row.role === 0 && command.muted)) {
       throw notAMember(target);
     }
-    if (row.role >= actor.role) {
+    if (row.role >= actor.role || target === account) {
       throw denied("You can only mute members with a lower role.", "role");
     }
     const untilMs = command.durationMs === 0 ? UNTIL_LIFTED : dateMs + command.durationMs;

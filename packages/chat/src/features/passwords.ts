@@ -11,7 +11,7 @@ import { hexOf } from "../bytes.ts";
 import {
   accountDeactivated,
   checkAccountId,
-  checkOwner,
+  checkRank,
   checkSecretHash,
   denied,
   ensure,
@@ -22,7 +22,7 @@ import { onePer } from "../collections.ts";
 import type { Feature } from "../feature.ts";
 import { logged, served, write } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
-import { accountOf, isDirect } from "../state/access.ts";
+import { accountOf, isDirect, isInUse } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
 import type { ChatState } from "../state/state.ts";
 import type { AccountRow, RoomRow } from "../state/tables.ts";
@@ -84,9 +84,13 @@ const setPassword = logged("setPassword", ResetPasswordResponse, {
     }
   },
   retryKey: ({ targetAccountId }) => [targetAccountId],
+  audit: ({ targetAccountId }, { caller }) => ({
+    action: "password.set",
+    accountId: targetAccountId || caller.accountId,
+  }),
   apply(context, actor, { passwordHash, keepSessionId, credentialsRevision, targetAccountId }) {
     if (targetAccountId === 0) checkPasswordUnchanged(actor, credentialsRevision);
-    else checkOwner(actor, "reset passwords");
+    else checkRank(actor, "owner", "reset passwords");
     const target = accountOf(context, targetAccountId || actor.id);
     checkPerson(target);
     replacePassword(context, target, passwordHash, keepSessionId);
@@ -114,9 +118,10 @@ const createPasswordLink = write("createPasswordLink", {
   },
   normalise: (draft) => ({ ...draft, ttlMs: draft.ttlMs || LIMITS.passwordLinkTtlMsDefault }),
   retryKey: ({ accountId, ttlMs, secretHash }) => [accountId, ttlMs, secretHash],
-  by: "owner",
+  by: "admin",
   action: "create password links",
-  apply(context, _owner, command) {
+  audit: ({ accountId }) => ({ action: "password.link", accountId }),
+  apply(context, _admin, command) {
     return { expiresAtMs: saveWithLink(context, accountOf(context, command.accountId), command) };
   },
 });
@@ -130,10 +135,35 @@ export function saveWithLink(
   const { state, ageMs } = context;
   if (account.deactivated) throw accountDeactivated(account);
   checkPerson(account);
+  const maker = state.account(context.caller.accountId);
+  if (maker !== undefined) checkMayTake(maker, account, "make a password link for");
   const linkHash = hexOf(secretHash);
-  ensure(!linksOf(state).has(linkHash), "The secret is in use.");
-  state.saveAccount(account, { linkHash, linkExpiresAtMs: ageMs + ttlMs });
+  checkSecretUnused(context, secretHash);
+  state.saveAccount(account, {
+    linkHash,
+    linkExpiresAtMs: ageMs + ttlMs,
+    linkMakerId: maker?.admin ? maker.id : 0,
+  });
   return dateAtAge(context, ageMs + ttlMs);
+}
+
+export function checkSecretUnused({ state }: ApplyContext, secretHash: Uint8Array): void {
+  ensure(!linksOf(state).has(hexOf(secretHash)), "The secret is in use.");
+}
+
+/** Admins can't read private rooms, so they get no way into an account that has any. */
+export function checkMayTake(actor: AccountRow, account: AccountRow, action: string): void {
+  if (actor !== account && isInUse(account))
+    checkRank(actor, "owner", `${action} an account that is in use`);
+}
+
+export const NO_LINK = { linkHash: "", linkExpiresAtMs: 0, linkMakerId: 0 };
+
+/** Whoever made a link knows its secret, and could come back through it. */
+function dropLinksBy({ state }: ApplyContext, { id }: AccountRow): void {
+  for (const account of [...linksOf(state).values()]) {
+    if (account.linkMakerId === id) state.saveAccount(account, NO_LINK);
+  }
 }
 
 function checkPerson({ bot, username }: AccountRow): void {
@@ -167,6 +197,10 @@ const usePasswordLink = write("usePasswordLink", {
     const account = accounts.find((one) => one.credentialsRevision === kept.revision);
     return { username: kept.username || (account?.username ?? "") };
   },
+  audit({ secretHash }, { state }) {
+    const id = linksOf(state).get(hexOf(secretHash))?.id;
+    return { action: "password.set", actorId: id, accountId: id, detail: "by a link" };
+  },
   applyAnonymous(context, command) {
     const { state, ageMs } = context;
     const account = linksOf(state).get(hexOf(command.secretHash));
@@ -190,7 +224,7 @@ function replacePassword(
 ): void {
   const orphaned = account.passwordHash === "" ? orphanedRooms(context, account) : [];
   const change = { passwordHash, credentialsRevision: context.revision };
-  context.saveAccount(account, { ...change, linkHash: "", linkExpiresAtMs: 0 });
+  context.saveAccount(account, { ...change, ...NO_LINK });
   for (const room of orphaned) passOwnership(context, room);
   for (const signIn of context.state.signInsOf(account.id)) {
     if (signIn.id !== keepSessionId) closeSignIn(context, signIn, "unasked");
@@ -198,7 +232,7 @@ function replacePassword(
 }
 
 /** The account's named rooms that nobody can look after, in id order. */
-function orphanedRooms({ state }: ApplyContext, { id }: AccountRow): RoomRow[] {
+export function orphanedRooms({ state }: ApplyContext, { id }: AccountRow): RoomRow[] {
   const rooms = [...state.roomIdsOf(id)].flatMap((roomId) => state.room(roomId) ?? []);
   const orphaned = rooms.filter((room) => !isDirect(room) && !state.hasActiveMember(room.id));
   return orphaned.sort((x, y) => x.id - y.id);
@@ -207,4 +241,6 @@ function orphanedRooms({ state }: ApplyContext, { id }: AccountRow): RoomRow[] {
 export const PASSWORDS_FEATURE: Feature = {
   operations: [changePassword, resetPassword, setPassword, createPasswordLink, usePasswordLink],
   open: linksOf,
+  onAccessEnded: dropLinksBy,
+  onAccountRoleChanged: dropLinksBy,
 };

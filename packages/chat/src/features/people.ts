@@ -28,7 +28,9 @@ const getPeople = served("getPeople", async (node, request, caller, { accountId,
   const members = known(isMember ? accessCache.memberIds(roomId, LIMITS.peopleMax) : []);
   const rest = encode(GetPeopleResponse, {
     members: [],
-    accounts: known(new Set(accountIds)).map((account) => viewOf(node, account)),
+    accounts: known(new Set(accountIds.filter((id) => accessCache.knows(accountId, id)))).map(
+      (account) => viewOf(node, account),
+    ),
     revision: accessCache.appliedIndex,
     staleMs: node.staleMs(),
   });

@@ -36,6 +36,7 @@ const pin = write("pin", {
   apply(context, account, { roomId, seq, pinned }) {
     const membership = membershipOf(context, roomId, account);
     const { room, member } = membership;
+    if (room.archived) throw denied("This room is archived.", "archived");
     const isAllowed = room.membersPin && context.dateMs >= member.writeForbiddenUntilMs;
     if (!isDirect(room) && !isAdmin(member) && !isAllowed)
       throw denied("Only room admins and owners can pin messages.", "room");

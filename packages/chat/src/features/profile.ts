@@ -1,9 +1,10 @@
 // A job title and a time zone. Clients ask for them when they show a person, so there is no event.
-import { LIMITS, ParleyError } from "@parley/protocol";
-import { ensure } from "../checks.ts";
+import { LIMITS } from "@parley/protocol";
+import { ensure, noAccount } from "../checks.ts";
 import { erasedWithAccount, type Feature } from "../feature.ts";
 import { read, write } from "../operation.ts";
 import { bool, rowId, Table, text } from "../sql/table.ts";
+import { knows } from "../state/access.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, type Line, validateShown } from "../text.ts";
 
@@ -46,8 +47,7 @@ const setProfileDetails = write("setProfileDetails", {
 const getProfileDetails = read("getProfileDetails", {
   answer(context, own, { accountId }) {
     const account = context.account(accountId || own.id);
-    if (account === undefined)
-      throw new ParleyError("ACCOUNT_NOT_FOUND", "There is no such account.");
+    if (!knows(context, own, account)) throw noAccount();
     const { jobTitle, timeZone, timeHidden } =
       context.db.get(PROFILES.byKey, account.id) ?? PROFILES.blank;
     return { jobTitle, timeZone, timeHidden: timeHidden && account.id === own.id };

@@ -2,6 +2,7 @@
 // while no owner is left. The command records what the asked node knew: whether the setup token
 // matched, and whether other machines can reach the instance. Apply decides, so there is no race.
 import {
+  type Entrance,
   GetRegistrationResponse,
   ParleyError,
   type RegisterCommand,
@@ -13,24 +14,13 @@ import { NOBODY } from "../actor.ts";
 import type { AskedNode } from "../asked-node.ts";
 import { equalBytes, hexOf } from "../bytes.ts";
 import { checkSecretHash, ensure } from "../checks.ts";
-import { CountMap, onePer } from "../collections.ts";
-import { skeletonOf } from "../confusables.ts";
 import type { Feature } from "../feature.ts";
-import { type Draft, internalRead, served, write } from "../operation.ts";
+import { internalRead, served, write } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import type { ApplyContext } from "../state/context.ts";
-import type { ChatState } from "../state/state.ts";
 import { ACCOUNTS } from "../state/tables.ts";
-import { STATE_VERSION_0_1_0 } from "../state-version.ts";
-import {
-  checkLine,
-  foldName,
-  LINES,
-  validateDisplayName,
-  validatePassword,
-  validateShown,
-  validateUsername,
-} from "../text.ts";
+import { STATE_VERSION_0_1_0, STATE_VERSION_0_3_0 } from "../state-version.ts";
+import { checkLine, LINES, validatePassword, validateShown, validateUsername } from "../text.ts";
 import {
   findInvite,
   type InviteRow,
@@ -48,6 +38,8 @@ import {
   repeatSignIn,
   signInWithPassword,
 } from "./sign-ins.ts";
+import { cachedTeam, teamOf } from "./team-store.ts";
+import { checkNames, checkUsernameFree, normaliseNames, skeletonsOf } from "./usernames.ts";
 
 const {
   REGISTRATION_MODE_OPEN: OPEN,
@@ -55,15 +47,7 @@ const {
   REGISTRATION_MODE_CLOSED: CLOSED,
 } = RegistrationMode;
 
-/** What the usernames look like. Counted, because the first state version allows look-alikes. */
-const skeletonsOf = onePer((state: ChatState) => {
-  const skeletons = new CountMap<string>();
-  state.indexAccounts({
-    add: ({ username }) => skeletons.add(skeletonOf(username), 1),
-    remove: ({ username }) => skeletons.add(skeletonOf(username), -1),
-  });
-  return skeletons;
-});
+const MODES = ["", "open", "invite-only", "closed"];
 
 const register = write("register", {
   since: VERSIONS_0_1_0.register,
@@ -112,6 +96,7 @@ const register = write("register", {
   },
   retryKey: ({ usernameKey, displayName, inviteHash }) => [usernameKey, displayName, inviteHash],
   repeat: repeatSignIn,
+  audit: (_, { revision: id }) => ({ action: "account.register", actorId: id, accountId: id }),
   applyAnonymous(context, command) {
     const { state, revision, dateMs } = context;
     const { username, usernameKey, displayName, passwordHash } = command;
@@ -137,42 +122,22 @@ const register = write("register", {
       createdAtMs: dateMs,
     };
     const response = openSignIn(context, account, command);
-    if (invite === undefined) return response;
-    spendInvite(context, invite);
-    const room = state.room(invite.roomId);
-    if (room === undefined) return response;
-    admitMember(context, room, account, RoomRole.ROOM_ROLE_MEMBER);
-    return { ...response, room: ownRoomView(context, room, account) };
+    if (invite) spendInvite(context, invite);
+    const room = invite && state.room(invite.roomId);
+    if (room) admitMember(context, room, account, RoomRole.ROOM_ROLE_MEMBER);
+    context.tell("onAccountCreated", account);
+    return { ...response, room: room && ownRoomView(context, room, account) };
   },
 });
-
-type Names = Pick<RegisterCommand, "username" | "usernameKey" | "displayName">;
-
-export function normaliseNames<D extends Draft<Names>>(draft: D): D & Names {
-  const username = validateUsername(draft.username);
-  const displayName = validateDisplayName(draft.displayName, username);
-  return { ...draft, username, usernameKey: foldName(username), displayName };
-}
-
-export function checkNames(command: Names): void {
-  checkLine(LINES.username, command.username);
-  checkLine(LINES.username, command.usernameKey);
-  checkLine(LINES.displayName, command.displayName);
-}
-
-export function checkUsernameFree({ state }: ApplyContext, { username, usernameKey }: Names): void {
-  if (state.usernameKeys.has(usernameKey))
-    throw new ParleyError("USERNAME_TAKEN", `The username ${username} is taken.`);
-  if (state.stateVersion >= STATE_VERSION_0_1_0 && skeletonsOf(state).has(skeletonOf(username))) {
-    const message = `The username ${username} looks too much like an existing one.`;
-    throw new ParleyError("USERNAME_TAKEN", message, { subject: "look_alikes" });
-  }
-}
 
 /** Checks the registration mode. Returns the invite, if the command shows one. */
 function admit(context: ApplyContext, command: RegisterCommand): InviteRow | undefined {
   const { state } = context;
   const mode = state.meta.registration || (command.inviteOnlyByDefault ? INVITE_ONLY : OPEN);
+  if (teamOf(state).passwordsOff) {
+    const message = "Passwords are turned off. Sign in through your company, on the page.";
+    throw new ParleyError("REGISTRATION_CLOSED", message, { subject: "passwords_off" });
+  }
   if (mode === CLOSED) throw new ParleyError("REGISTRATION_CLOSED", "Registration is closed.");
   if (command.inviteHash.length === 0) {
     if (mode === OPEN) return undefined;
@@ -189,8 +154,9 @@ const setRegistration = write("setRegistration", {
   check: ({ mode }) =>
     ensure([1, 2, 3].includes(mode), "Registration must be open, invite-only or closed."),
   retryKey: ({ mode }) => [mode],
-  by: "owner",
+  by: "admin",
   action: "change who can sign up",
+  audit: ({ mode }) => ({ action: "settings.registration", detail: MODES[mode] ?? "" }),
   apply({ state }, _owner, { mode }) {
     state.meta.registration = mode;
     return { mode };
@@ -208,8 +174,16 @@ const getRegistration = served("getRegistration", async (node, request, caller) 
     mode: hasOwner ? stored.mode || preset : OPEN,
     setupTokenNeeded: !hasOwner && !mayOwn(node, ""),
     staleMs: node.staleMs(),
+    entrance: request.withEntrance ? entranceOf(node) : undefined,
   }).finish();
 });
+
+function entranceOf({ accessCache, provider, mail }: AskedNode): Entrance | undefined {
+  if (accessCache.stateVersion < STATE_VERSION_0_3_0) return undefined;
+  const { name: teamName, logoVersion, passwordsOff } = cachedTeam(accessCache);
+  const ways = { provider: provider?.name ?? "", mail: mail !== undefined, passwordsOff };
+  return { teamName, logoVersion, empty: !accessCache.hasOwner, ...ways };
+}
 
 /** What the state says to GetRegistration. `inviteHash` is in hex, and empty for no invite. */
 export const storedRegistration = internalRead(

@@ -9,21 +9,22 @@ import {
   RoomHistory,
   RoomRemovalReason,
   RoomRole,
+  RoomVisibility,
   type UpdateRoomCommand,
 } from "@parley/protocol";
-import { checkRoomId, denied, ensure, invalid } from "../checks.ts";
+import { checkRank, checkRoomId, denied, ensure, invalid } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { keptAfterAccount } from "../feature.ts";
 import { type Draft, read, write } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
 import {
+  authorityIn,
   historyFloor,
   isAdmin,
   isDirect,
   isOwner,
   isPublic,
   type Membership,
-  membershipOf,
   othersIn,
 } from "../state/access.ts";
 import type { Pending } from "../state/catch-up.ts";
@@ -50,6 +51,7 @@ import {
   validateRoomName,
   validateTopic,
 } from "../text.ts";
+import { inPublic } from "./audit.ts";
 import {
   checkRoomLimits,
   closeRoom,
@@ -64,7 +66,9 @@ import { followedThreads } from "./threads.ts";
 import { unreadInRoom } from "./unread-counts.ts";
 
 const { ROOM_HISTORY_OPEN } = RoomHistory;
-const DIRECTORY = ROOMS.where("visibility = 1 AND deleted = 0 AND name_key > ? ORDER BY name_key");
+export const DIRECTORY = ROOMS.where(
+  "visibility = 1 AND deleted = 0 AND name_key > ? ORDER BY name_key",
+);
 const PUBLIC_ROOM = ROOMS.where("id = ? AND visibility = 1 AND deleted = 0");
 
 const createRoom = write("createRoom", {
@@ -76,6 +80,8 @@ const createRoom = write("createRoom", {
     ensure([1, 2].includes(command.visibility), "A room must be public or private.");
   },
   retryKey: ({ name, visibility, topic }) => [name, visibility, topic],
+  by: "member",
+  action: "create rooms",
   apply(context, account, { name, nameKey, visibility, topic }) {
     const fields = { name, nameKey, visibility, topic };
     checkNameFree(context, { ...ROOMS.blank, ...fields });
@@ -105,12 +111,19 @@ const updateRoom = write("updateRoom", {
     room.visibility,
     room.history || undefined,
   ],
+  audit({ roomId, name, visibility }, context) {
+    const before = context.state.room(roomId)?.name;
+    const isHidden = visibility === RoomVisibility.ROOM_VISIBILITY_PRIVATE;
+    const detail = isHidden ? `made #${before} private` : name && `was #${before}`;
+    return inPublic(context, { action: "room.update", roomId, detail });
+  },
   apply(context, account, command) {
     const { state, revision } = context;
-    const { room, member } = membershipOf(context, command.roomId, account);
+    const { room, member } = authorityIn(context, command.roomId, account);
     if (isDirect(room))
       throw new ParleyError("DIRECT_ROOM", "A direct conversation has no name or topic.");
     if (!isAdmin(member)) throw denied("Only room admins and owners can change the room.", "room");
+    checkRank(account, "member", "change rooms");
     const next = {
       ...room,
       name: command.name || room.name,
@@ -119,11 +132,13 @@ const updateRoom = write("updateRoom", {
       visibility: command.visibility || room.visibility,
     };
     checkReaders(context, { room, member }, next.visibility, command);
+    ensure(isPublic(next) || room.memberCount > 0, "Join the room before you make it private.");
     checkNameFree(context, next);
     if (next.nameKey !== room.nameKey && state.stateVersion >= STATE_VERSION_0_2_0)
       next.formerNames = withNameRetired(context, room);
     if (isPublic(next)) next.historyOpen = false;
     else if (command.history !== 0) next.historyOpen = command.history === ROOM_HISTORY_OPEN;
+    next.isDefault &&= isPublic(next);
     const isTurned = next.visibility !== room.visibility;
     const isOpening =
       state.stateVersion >= STATE_VERSION_0_1_0 &&
@@ -146,8 +161,9 @@ const deleteRoom = write("deleteRoom", {
   since: VERSIONS_0_1_0.deleteRoom,
   check: checkRoomId,
   retryKey: ({ roomId }) => [roomId],
+  audit: ({ roomId }, context) => inPublic(context, { action: "room.delete", roomId }),
   apply(context, account, { roomId }) {
-    const { room, member: actor } = membershipOf(context, roomId, account);
+    const { room, member: actor } = authorityIn(context, roomId, account);
     if (isDirect(room))
       throw new ParleyError("DIRECT_ROOM", "A direct conversation can't be deleted.");
     if (!isOwner(actor)) throw denied("Only room owners can delete the room.", "room");
@@ -164,6 +180,7 @@ const deleteRoom = write("deleteRoom", {
 const listRooms = read("listRooms", {
   answer(context, account, request) {
     const size = pageSize(request.pageSize, LIMITS.roomsPageDefault, LIMITS.roomsPageMax);
+    if (request.public && account.guest) return {};
     const asked = { ...request, pageSize: size, pattern: foldPattern(request.pattern) };
     const [rooms, nextPageToken] = (request.public ? publicPage : ownPage)(
       context,
@@ -206,6 +223,7 @@ function publicPage(rows: Rows, accountId: number, request: ListRoomsRequest): [
       : [...new Set(roomIds)].flatMap((id) => rows.db.get(PUBLIC_ROOM, id) ?? []);
   const isWanted = (room: RoomRow) => {
     if (!fitsPattern(request.pattern, room.nameKey)) return false;
+    if (room.archived && roomIds.length === 0) return false;
     const member = rows.memberRow(room.id, accountId);
     return !member?.role && !member?.banned;
   };

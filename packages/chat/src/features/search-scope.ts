@@ -2,7 +2,14 @@
 import { ParleyError, type SearchRequest } from "@parley/protocol";
 import { parseSearch, type SearchQuery } from "../search/query.ts";
 import { query, scalar } from "../sql/database.ts";
-import { directKey, historyFloor, isDirect, peopleOf, readableRoom } from "../state/access.ts";
+import {
+  directKey,
+  historyFloor,
+  isDirect,
+  knows,
+  peopleOf,
+  readableRoom,
+} from "../state/access.ts";
 import type { ReadContext } from "../state/context.ts";
 import { OWN_ROOMS } from "../state/joins.ts";
 import { type AccountRow, ROOMS } from "../state/tables.ts";
@@ -47,7 +54,7 @@ export function scopeOf(context: ReadContext, account: AccountRow, request: Sear
     }
     const keys = [name, name.replace(/^#/, "")].map(roomKeyOf);
     const joined = own.filter(({ room }) => !isDirect(room) && keys.includes(room.nameKey));
-    if (joined.length > 0) return joined;
+    if (joined.length > 0 || account.guest) return joined;
     // A public room's messages may be read before joining, as its history.
     const open = keys.flatMap((key) => context.db.get(PUBLIC_ROOM, key) ?? []);
     return open.map(({ id }) => readableRoom(context, id, account));
@@ -61,7 +68,7 @@ export function scopeOf(context: ReadContext, account: AccountRow, request: Sear
     });
   });
   // An `@room` in a room that one is not in mentions other people.
-  const mayLookAround = request.publicRooms && !account.bot;
+  const mayLookAround = request.publicRooms && !account.bot && !account.guest;
   const isWide = mayLookAround && chosen.length === 0 && !query.has.has("mention");
   const floors = new Map(isWide ? publicIds(context, account).map((id) => [id, 0]) : []);
   for (const { room, floor } of chosen.length > 0 ? chosen : own) floors.set(room.id, floor);
@@ -98,7 +105,7 @@ class People {
   idsOf(typed: string): number[] {
     const key = keyOf(typed);
     const account = this.#context.accountByName(typed);
-    if (account !== undefined) return [account.id];
+    if (knows(this.#context, this.#searcher, account)) return [account.id];
     if (key === "me" && this.#isLenient) return [this.#searcher.id];
     const begun = this.#namesakes(key).filter(({ name }) => `${name} `.startsWith(`${key} `));
     const whole = begun.filter(({ name }) => name === key);
@@ -119,7 +126,10 @@ class People {
       const pattern = `${word.replace(/[^a-z\d]/gu, "_")}%`;
       const rows = this.#context.db.all(NAMED_LIKE, pattern, this.#namesLeft);
       this.#namesLeft -= rows.length;
-      found = rows.map(([id, name]) => ({ id, name: keyOf(name) }));
+      const [context, searcher] = [this.#context, this.#searcher];
+      found = rows
+        .filter(([id]) => !searcher.guest || knows(context, searcher, context.account(id)))
+        .map(([id, name]) => ({ id, name: keyOf(name) }));
       this.#byFirstWord.set(word, found);
     }
     return found;

@@ -22,6 +22,7 @@ import { dateAtAge } from "../state/time.ts";
 import { accountView } from "../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, usernameKeyOf, validateShown } from "../text.ts";
+import { checkPasswordIsEnough, proofOf } from "./factor-checks.ts";
 import { unreadAtSignIn } from "./unread.ts";
 
 const TOKEN_BYTES = 32;
@@ -53,7 +54,7 @@ const login = served("login", async (node, request, caller) => {
 });
 
 const createSession = logged("createSession", LoginResponse, {
-  since: VERSIONS_0_1_0.createSession,
+  since: ({ proof }) => (proof ? STATE_VERSION_0_3_0 : VERSIONS_0_1_0.createSession),
   check(command) {
     checkToken(command);
     checkLine(LINES.device, command.device, 0);
@@ -61,8 +62,15 @@ const createSession = logged("createSession", LoginResponse, {
   },
   retryKey: ({ device }) => [device],
   repeat: repeatSignIn,
+  audit: ({ proof }, { caller }) => ({
+    action: "sign_in",
+    accountId: caller.accountId,
+    detail: proof ? `password and ${proof.step ? "code" : "recovery code"}` : "password",
+  }),
   apply(context, account, command) {
     checkPasswordUnchanged(account, command.credentialsRevision, "sign in again");
+    checkTokenUnused(context, command);
+    checkPasswordIsEnough(context, account, command.proof);
     return openSignIn(context, account, command);
   },
 });
@@ -81,10 +89,8 @@ const renewSessions = internalCommand("renewSessions", {
       // Until its first renewal, a sign-in expires `idleMs` after its start.
       const expiresAtMsMax = signIn.expiresAtMsMax || signIn.expiresAtMs - idleMs + lifeMsMax;
       const expiresAtMs = Math.min(ageMs + idleMs, expiresAtMsMax);
-      // A bot's token never expires, and shows its last use instead.
-      if (signIn.grants !== 0) state.saveSignIn(signIn, { usedAtMs: dateMs });
-      else if (expiresAtMs < signIn.expiresAtMs) continue;
-      else state.saveSignIn(signIn, { expiresAtMs, expiresAtMsMax });
+      const life = expiresAtMs >= signIn.expiresAtMs && { expiresAtMs, expiresAtMsMax };
+      state.saveSignIn(signIn, { ...life, usedAtMs: dateMs });
       changes.push(signInChange(signIn));
     }
   },
@@ -103,6 +109,7 @@ const endSession = logged("endSession", LogoutResponse, {
   since: VERSIONS_0_1_0.endSession,
   check: ({ sessionId }) => ensure(isId(sessionId), "A session id must be a positive number."),
   retryKey: ({ sessionId }) => [sessionId],
+  audit: (_, { caller }) => ({ action: "sign_out", accountId: caller.accountId }),
   apply(context, account, command) {
     const signIn = context.state.signIn(command.sessionId);
     if (signIn === undefined || signIn.accountId !== account.id) {
@@ -114,13 +121,16 @@ const endSession = logged("endSession", LogoutResponse, {
 
 const listSessions = read("listSessions", {
   answer: ({ db, time }, account, _request, sessionId) => ({
-    sessions: db.all(OF_ACCOUNT, account.id).map(({ id, device, createdAtMs, expiresAtMs }) => ({
-      id,
-      device,
-      createdAtMs,
-      expiresAtMs: dateAtAge(time, expiresAtMs),
-      current: id === sessionId,
-    })),
+    sessions: db
+      .all(OF_ACCOUNT, account.id)
+      .map(({ id, device, createdAtMs, expiresAtMs, usedAtMs }) => ({
+        id,
+        device,
+        createdAtMs,
+        expiresAtMs: dateAtAge(time, expiresAtMs),
+        usedAtMs: usedAtMs || undefined,
+        current: id === sessionId,
+      })),
   }),
 });
 
@@ -147,7 +157,8 @@ export async function signInWithPassword(
   for (let attempt = 1; ; attempt += 1) {
     const verified = await node.credentials.verify(usernameKey, [request.password], caller);
     const { accountId, credentialsRevision } = verified;
-    const draft = { ...hashed, device, credentialsRevision };
+    const proof = await proofOf(node, accountId, request.code ?? "", caller);
+    const draft = { ...hashed, device, credentialsRevision, proof };
     const command = node.command("createSession", draft, { accountId, sessionId: 0 }, requestId);
     try {
       const { revision } = await node.submit(command, caller);
@@ -182,6 +193,13 @@ export function checkToken({ tokenHash, tokenTtlMs }: HashedToken): void {
   ensure(isId(tokenTtlMs) && tokenTtlMs <= TOKEN_TTL_MS_MAX, "Invalid token lifetime.");
 }
 
+export function checkTokenUnused(
+  { state }: ApplyContext,
+  { tokenHash }: Pick<HashedToken, "tokenHash">,
+): void {
+  ensure(state.signInByToken(tokenHash) === undefined, "The token is in use.");
+}
+
 /** Also saves the account. Expired sign-ins go first, then those above the limit. */
 export function openSignIn(
   context: ApplyContext,
@@ -189,7 +207,7 @@ export function openSignIn(
   { tokenHash, tokenTtlMs, isAbsolute, device }: HashedToken & { device: string },
 ): Pick<LoginResponse, "account" | "tokenExpiresAtMs"> {
   const { state, revision, dateMs, ageMs } = context;
-  ensure(state.signInByToken(tokenHash) === undefined, "The token is in use.");
+  checkTokenUnused(context, { tokenHash });
   context.saveAccount(account, { lastSeenMs: dateMs });
   for (const old of state.signInsOf(account.id)) {
     if (old.expiresAtMs <= ageMs) closeSignIn(context, old, "unasked");

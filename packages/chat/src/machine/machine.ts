@@ -4,7 +4,7 @@
 
 import { ParleyError } from "@parley/protocol";
 import { hexOf } from "../bytes.ts";
-import { accountDeactivated, accountGone, checkOwner, signInEnded } from "../checks.ts";
+import { accountDeactivated, accountGone, checkRank, signInEnded } from "../checks.ts";
 import {
   type CheckedCommand,
   checkBounds,
@@ -13,6 +13,7 @@ import {
   rulesOf,
 } from "../commands.ts";
 import type { AppliedBatch, AppliedEntry, CommittedEntry, Outcome } from "../entries.ts";
+import { record } from "../features/audit.ts";
 import { fileStoreOf } from "../features/file-store.ts";
 import { FEATURES } from "../features/index.ts";
 import { InvariantViolation, invariant, ProgramTooOldError } from "../invariant.ts";
@@ -325,8 +326,20 @@ function retryValues(key: RetryKey): SqlValue[] {
   });
 }
 
-/** The account and its sign-in must be alive at this very revision. */
 function run(context: ApplyContext, command: CheckedCommand, rules: AnyCommandRules): Uint8Array {
+  context.caller = command;
+  const act = rules.audit?.(command.op.value, context);
+  const response = runAsCaller(context, command, rules);
+  if (act !== undefined) record(context, act);
+  return response;
+}
+
+/** The account and its sign-in must be alive at this very revision. */
+function runAsCaller(
+  context: ApplyContext,
+  command: CheckedCommand,
+  rules: AnyCommandRules,
+): Uint8Array {
   const { state, revision, ageMs, dateMs } = context;
   const { accountId, sessionId, op } = command;
   if ("applyAnonymous" in rules) {
@@ -339,7 +352,7 @@ function run(context: ApplyContext, command: CheckedCommand, rules: AnyCommandRu
     if (signIn?.accountId !== accountId || signIn.expiresAtMs <= ageMs) throw signInEnded();
   }
   if (account.deactivated) throw accountDeactivated(account);
-  if (rules.by === "owner") checkOwner(account, rules.action);
+  if (rules.by) checkRank(account, rules.by, rules.action);
   const response = encodeResponse(
     rules.response,
     revision,

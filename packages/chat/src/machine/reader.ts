@@ -1,7 +1,7 @@
 // Answers each query from one read transaction. Runs beside apply, on its own connection.
 import { encode, ParleyError } from "@parley/protocol";
 import { NO_BYTES } from "../bytes.ts";
-import { accountGone, signInEnded } from "../checks.ts";
+import { accountGone, checkRank, signInEnded } from "../checks.ts";
 import { ENTRIES } from "../commands.ts";
 import type { InternalRead } from "../operation.ts";
 import type { ChatAnswer, ChatQuery, QueryOf, SingleQuery } from "../queries.ts";
@@ -94,6 +94,7 @@ function readOperation(context: ReadContext, query: QueryOf<"operation">): Uint8
   }
   const rules = ENTRIES.get(operation)?.read;
   if (rules === undefined) throw unknownRead(operation);
+  if (rules.by) checkRank(account, rules.by, rules.action);
   const fields = rules.answer(context, account, decode(rules.request, query.request), sessionId);
   const { revision } = context;
   return encode(rules.response, { ...rules.response.decode(NO_BYTES), revision, ...fields });

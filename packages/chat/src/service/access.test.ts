@@ -45,15 +45,15 @@ test("every operation stands in a table", () => {
 
 test("what people may do in a room is what they are there", async () => {
   const asked = IN_ROOMS.flatMap((row) => {
-    const { stranger, banned, blocked, ...members } = row.expected;
+    const { stranger, banned, blocked, moderator, ...members } = row.expected;
     const inside = Object.entries(members).flatMap(([who, expected]) => {
       const [open = "", closed = open] = expected.split("/");
       return [[who, row, "square", open] as const, [who, row, "attic", closed] as const];
     });
-    const outside = ["stranger", "removed", "root"].map(
-      (who) => [who, row, "square", stranger] as const,
-    );
+    const outside = ["stranger", "removed"].map((who) => [who, row, "square", stranger] as const);
     const others = [
+      ["root", row, "square", moderator],
+      ["deputy", row, "square", moderator],
       ["banned", row, "square", banned],
       ["blocked", row, "apart", blocked],
     ] as const;
@@ -65,8 +65,9 @@ test("what people may do in a room is what they are there", async () => {
 test("a room that one may not see can't be told from none", async () => {
   const { places } = fixture;
   const outsiders = {
-    attic: ["stranger", "removed", "banned", "root"],
-    pair: ["stranger", "member", "root"],
+    attic: ["stranger", "removed", "banned", "root", "deputy"],
+    pair: ["stranger", "member", "root", "deputy", "guest"],
+    square: ["visitor"],
     apart: ["stranger", "root"],
   } as const;
   for (const row of IN_ROOMS) {
@@ -76,16 +77,20 @@ test("a room that one may not see can't be told from none", async () => {
         const there = await ask(who, row, place);
         const nowhere = await ask(who, row, { ...places.nowhere, visibility: place.visibility });
         expect(there, `${row.name} as ${who} in the ${where}`).toEqual(nowhere);
-        expect(there.outcome).toMatch(/^(ROOM|FILE)_NOT_FOUND$/);
+        expect(there.outcome).toMatch(
+          /guest|visitor/.test(who) ? /_NOT_FOUND$/ : /^(ROOM|FILE)_NOT_FOUND$/,
+        );
       }
     }
   }
 });
 
-test("what is about no room is for everybody, or for the instance's owner", async () => {
+test("what is about no room depends on the role in the instance", async () => {
   const asked = ELSEWHERE.flatMap((row) => [
-    ["stranger", row, "attic", row.expected.anybody] as const,
-    ["root", row, "attic", row.expected["instance's owner"]] as const,
+    ["stranger", row, "attic", row.expected.member] as const,
+    ["guest", row, "attic", row.expected.guest] as const,
+    ["deputy", row, "attic", row.expected.admin] as const,
+    ["root", row, "attic", row.expected.owner] as const,
   ]);
   expect(await differences(asked)).toEqual([]);
   // Lists and searches go over all that there is.
@@ -95,12 +100,26 @@ test("what is about no room is for everybody, or for the instance's owner", asyn
   }
 });
 
+test("every write that takes an admin's rights is in the audit log", async () => {
+  const rows = [
+    ...ELSEWHERE.filter(({ expected }) => expected.owner === "ok" && expected.member !== "ok"),
+    ...IN_ROOMS.filter(({ expected }) => expected.moderator !== expected.stranger),
+  ].filter(({ name }) => OPERATIONS[name].kind === "write");
+  expect(rows.length).toBeGreaterThan(30);
+  await fixture.ask("root", "getTeam", {});
+  const before = await fixture.newestAuditId();
+  for (const row of rows) {
+    await ask("root", row, fixture.places.square);
+    expect(await fixture.newestAuditId(), row.name).toBeGreaterThan(before);
+  }
+});
+
 test("without a sign-in that counts there is nothing but what needs none", async () => {
-  const guests = ["no sign-in", "garbage", "signed out", "revoked", "gone", "app"];
+  const nobodies = ["no sign-in", "garbage", "signed out", "revoked", "gone", "app"];
   const asked = [...IN_ROOMS, ...ELSEWHERE].flatMap((row) => {
     const isOpen = OPERATIONS[row.name].auth === "none";
-    const expected = isOpen ? (row as Row<"anybody">).expected.anybody : "UNAUTHENTICATED";
-    return guests.map((who) => [who, row, "square", expected] as const);
+    const expected = isOpen ? (row as Row<"member">).expected.member : "UNAUTHENTICATED";
+    return nobodies.map((who) => [who, row, "square", expected] as const);
   });
   expect(await differences(asked)).toEqual([]);
 });

@@ -89,6 +89,8 @@ export class Authentication implements Tokens {
   /** An open connection is a use of its token. Returns false once that has expired. */
   keepAlive(identity: Identity): boolean {
     this.#renewals.noteUse(identity.sessionId);
-    return !this.isExpired(identity);
+    // An admin may have shortened it.
+    const current = this.#replica.accessCache.signIn(identity.sessionId) ?? identity;
+    return !this.isExpired(current);
   }
 }

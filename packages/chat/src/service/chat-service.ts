@@ -1,6 +1,7 @@
 // The chat as clients meet it, on one node: unary calls, sessions and event streams over one table
 // of operations, and the fan-out of what was applied. Transports turn it into gRPC and WebSocket.
 import {
+  type AuditEntry,
   BotScope,
   CLIENT_FRAME_BOUNDS,
   type Codec,
@@ -12,7 +13,7 @@ import {
   type Reason,
   SubscribeRequest,
 } from "@parley/protocol";
-import type { Identity } from "../asked-node.ts";
+import type { AskedNode, Identity } from "../asked-node.ts";
 import { unauthenticated } from "../checks.ts";
 import { checkScope } from "../grants.ts";
 import { AppLinks } from "./app-links.ts";
@@ -22,6 +23,7 @@ import type { CallContext, ServiceParts } from "./context.ts";
 import { Dispatcher } from "./dispatcher.ts";
 import { EventStream } from "./event-stream.ts";
 import { Expiries } from "./expiries.ts";
+import { FailedSignIns } from "./failed-sign-ins.ts";
 import { FanOut } from "./fan-out.ts";
 import { FlushScheduler } from "./flush-scheduler.ts";
 import { Refusals } from "./limits.ts";
@@ -57,6 +59,7 @@ export class ChatService {
   readonly #parts: ServiceParts;
   readonly #refusals: Refusals;
   readonly #renewals: Renewals;
+  readonly #failedSignIns: FailedSignIns;
   readonly #reads: Reads;
   readonly #writes: Writes;
   readonly #dispatcher: Dispatcher;
@@ -72,6 +75,7 @@ export class ChatService {
     this.#parts = parts;
     this.#refusals = new Refusals(parts.logger, clock);
     this.#renewals = new Renewals(parts);
+    this.#failedSignIns = new FailedSignIns(parts);
     this.#reads = new Reads(parts);
     this.#writes = new Writes(parts);
     this.#fanOut = new FanOut(replica, clock, parts.fanOutLimits);
@@ -81,6 +85,7 @@ export class ChatService {
       ...parts,
       authentication,
       apps: this.#apps,
+      failedSignIns: this.#failedSignIns,
       reads: this.#reads,
       writes: this.#writes,
       refusals: this.#refusals,
@@ -111,6 +116,7 @@ export class ChatService {
       onChange: (change) => {
         if (change.kind === "read") this.#receipts.onRead(change);
         else if (change.kind === "sign-in-ended") this.#signInEnded(change.sessionId);
+        else if (change.kind === "audit") this.#logAct(change.entry);
         else if (change.kind === "state-version") tellView();
         else if (change.kind === "time") this.#keepStreamsAlive();
       },
@@ -135,6 +141,12 @@ export class ChatService {
   /** Checks tokens; the operators' service shares it. */
   get authentication(): Authentication {
     return this.#dispatcher.authentication;
+  }
+
+  /** For those who act without an account: operators, jobs, a directory. Throws when closing. */
+  get node(): AskedNode {
+    this.#refuseWhenClosing();
+    return this.#dispatcher;
   }
 
   get load(): ServiceLoad {
@@ -247,6 +259,7 @@ export class ChatService {
     await this.#registry.close(graceMs);
     this.#sessionParts.presence.close();
     this.#renewals.close();
+    this.#failedSignIns.close();
     this.#receipts.close();
     this.#sessionParts.presenceWatch.close();
   }
@@ -285,6 +298,12 @@ export class ChatService {
     return (
       authentication.lookUp(context.token) ?? authentication.lookUpCurrent(context.token, context)
     );
+  }
+
+  #logAct(entry: AuditEntry): void {
+    const { action, actor, account, room, detail } = entry;
+    const words = [actor, action, account !== actor && account, room && `#${room}`, detail];
+    this.#parts.logger.info({ event: "audit", audit: entry }, words.filter(Boolean).join(" "));
   }
 
   /** Sessions do the same in their sweep. */

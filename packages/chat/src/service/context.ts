@@ -1,6 +1,6 @@
 // What the service is built from, and what a transport tells it of a call.
 
-import type { Patience, SignInSettings } from "../asked-node.ts";
+import type { MailPort, Patience, ProviderPort, SignInSettings } from "../asked-node.ts";
 import type { NodeTuning } from "./config.ts";
 import type { FanOutLimits } from "./fan-out.ts";
 import type {
@@ -24,6 +24,10 @@ export interface ServiceParts
   readonly hasher: PasswordHasher;
   /** Undefined: push is turned off. */
   readonly push?: PushPort | undefined;
+  readonly provider?: ProviderPort | undefined;
+  readonly mail?: MailPort | undefined;
+  /** The part of the key for seals that the operator keeps outside the state. */
+  readonly sealingSecret?: string | undefined;
   readonly replica: Replica;
   readonly chatStore: ChatReads;
   readonly tuning: NodeTuning;

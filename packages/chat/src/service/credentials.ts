@@ -6,6 +6,7 @@ import { unauthenticated } from "../checks.ts";
 import type { ChatAnswer } from "../queries.ts";
 import { expectAnswer } from "../queries.ts";
 import type { NodeTuning } from "./config.ts";
+import type { FailedSignIns } from "./failed-sign-ins.ts";
 import { becomeCurrent, type Progress } from "./freshness.ts";
 import { LoginThrottle } from "./limits.ts";
 import type { Clock, PasswordHasher } from "./ports.ts";
@@ -29,6 +30,7 @@ interface Parts {
   readonly hasher: PasswordHasher;
   readonly clock: Clock;
   readonly tuning: NodeTuning;
+  readonly failedSignIns: Pick<FailedSignIns, "add">;
   readonly submit: AskedNode["submit"];
 }
 
@@ -45,6 +47,15 @@ export class Credentials implements PasswordChecks {
 
   checkStranger({ remote }: Caller): void {
     this.#throttle.checkRemote(remote);
+  }
+
+  countStranger({ remote }: Caller): void {
+    this.#throttle.remoteFailed(remote);
+  }
+
+  signInFailed(accountId: number, caller: Caller): void {
+    this.countStranger(caller);
+    this.#parts.failedSignIns.add(accountId, caller.remote);
   }
 
   async submitAsStranger(command: Command, caller: Caller): Promise<Uint8Array> {
@@ -103,6 +114,7 @@ export class Credentials implements PasswordChecks {
       this.#throttle.succeeded(usernameKey);
       return current;
     }
+    this.#parts.failedSignIns.add(current.accountId, caller.remote);
     throw new ParleyError("WRONG_CREDENTIALS", "wrong username or password");
   }
 

@@ -12,6 +12,7 @@ import {
   type SendCommand,
   type SendRequest,
   StatusCode,
+  type StatusResponse,
 } from "@parley/protocol";
 import type { AccessCache } from "../access-cache.ts";
 import { type Actor, NOBODY } from "../actor.ts";
@@ -20,7 +21,9 @@ import type {
   AskedNode,
   Caller,
   Freshness,
+  MailPort,
   Patience,
+  ProviderPort,
   PushPort,
   SignInSettings,
   Written,
@@ -36,15 +39,18 @@ import { usernameKeyOf } from "../text.ts";
 import type { Authentication } from "./authentication.ts";
 import type { NodeTuning } from "./config.ts";
 import { Credentials } from "./credentials.ts";
+import type { FailedSignIns } from "./failed-sign-ins.ts";
 import { becomeCurrent, type Progress } from "./freshness.ts";
-import { type Refusals, SendRate } from "./limits.ts";
+import { type Refusals, remoteHost, SendRate } from "./limits.ts";
 import type { Clock, PasswordHasher, Random } from "./ports.ts";
 import type { Reads } from "./reads.ts";
 import type { Replica } from "./replica.ts";
+import { Seals } from "./seals.ts";
 import type { Answer, Writes } from "./writes.ts";
 
 interface Parts {
-  readonly replica: Progress & Pick<Replica, "accessCache" | "isOnline" | "staleMs" | "view">;
+  readonly replica: Progress &
+    Pick<Replica, "accessCache" | "isOnline" | "staleMs" | "status" | "view">;
   readonly authentication: Authentication;
   readonly reads: Reads;
   readonly writes: Pick<Writes, "propose">;
@@ -55,6 +61,10 @@ interface Parts {
   readonly random: Random;
   readonly hasher: PasswordHasher;
   readonly push?: PushPort | undefined;
+  readonly provider?: ProviderPort | undefined;
+  readonly mail?: MailPort | undefined;
+  readonly sealingSecret?: string | undefined;
+  readonly failedSignIns: FailedSignIns;
   readonly apps: Apps;
 }
 
@@ -66,6 +76,9 @@ export class Dispatcher implements AskedNode {
   readonly credentials: Credentials;
   readonly reads: Reads;
   readonly push: PushPort | undefined;
+  readonly provider: ProviderPort | undefined;
+  readonly mail: MailPort | undefined;
+  readonly secrets: Seals;
   readonly apps: Apps;
   readonly pendingUploads = new CountMap<number>();
   readonly command = commandOf;
@@ -78,6 +91,9 @@ export class Dispatcher implements AskedNode {
     this.authentication = parts.authentication;
     this.reads = parts.reads;
     this.push = parts.push;
+    this.provider = parts.provider;
+    this.mail = parts.mail;
+    this.secrets = new Seals(this, parts.sealingSecret);
     this.apps = parts.apps;
     this.credentials = new Credentials({ ...parts, submit: this.submit.bind(this) });
     this.#rate = new SendRate(parts.clock, parts.tuning);
@@ -143,14 +159,16 @@ export class Dispatcher implements AskedNode {
     };
     if (username === undefined) return submit(request);
     const submitFor = async (name: string) => {
-      const accountId = this.#knownId(name) ?? (await this.accountIdOf(name, caller));
+      const accountId = this.#knownId(name, caller) ?? (await this.accountIdOf(name, caller));
       return submit({ ...request, accountId });
     };
     return submitFor(username);
   }
 
   submit(command: Command, caller: Caller): Promise<Written> {
-    if (ENTRIES.get(command.op?.$case ?? "")?.isRateLimited) this.#rate.take(command.accountId);
+    const entry = ENTRIES.get(command.op?.$case ?? "");
+    if (entry?.isRateLimited) this.#rate.take(command.accountId);
+    if (entry?.command?.audit) command.remote = remoteHost(caller.remote);
     return new Promise((done, reject) => {
       const resolve = (response: Uint8Array, revision: number) => done({ response, revision });
       this.#parts.writes.propose(command, caller, { resolve, reject });
@@ -166,8 +184,8 @@ export class Dispatcher implements AskedNode {
   }
 
   async accountIdOf(named: string, caller: Caller): Promise<number> {
-    if (this.#knownId(named) === undefined) await this.becomeCurrent(caller);
-    const accountId = this.#knownId(named);
+    if (this.#knownId(named, caller) === undefined) await this.becomeCurrent(caller);
+    const accountId = this.#knownId(named, caller);
     if (accountId !== undefined) return accountId;
     throw new ParleyError("ACCOUNT_NOT_FOUND", "there is no user with this name", {
       subject: "account",
@@ -197,6 +215,10 @@ export class Dispatcher implements AskedNode {
     return becomeCurrent(this.#parts.replica, this.#parts.clock, patience);
   }
 
+  status(): StatusResponse {
+    return this.#parts.replica.status();
+  }
+
   staleMs(): number {
     return Math.ceil(this.#parts.replica.staleMs());
   }
@@ -222,8 +244,13 @@ export class Dispatcher implements AskedNode {
     return identity;
   }
 
-  #knownId(username: string): number | undefined {
-    return this.accessCache.accountByKey(usernameKeyOf(username))?.accountId;
+  /** A guest can still unblock somebody with whom it no longer shares a room. */
+  #knownId(username: string, { identity }: Caller): number | undefined {
+    const { accessCache } = this;
+    const id = accessCache.accountByKey(usernameKeyOf(username))?.accountId;
+    if (id === undefined || identity === undefined) return id;
+    const { accountId: ownId } = identity;
+    return accessCache.knows(ownId, id) || accessCache.hasBlocked(ownId, id) ? id : undefined;
   }
 
   async #read(

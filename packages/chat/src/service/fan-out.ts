@@ -232,7 +232,10 @@ export class FanOut implements AppliedListener {
     const { audience, event } = delivery;
     switch (audience.kind) {
       case "everyone":
-        for (const subscriber of this.#live) deliverTo(subscriber, revision, event);
+        for (const subscriber of this.#live) {
+          if (isVisible(this.#replica.accessCache, audience, subscriber.accountId, revision))
+            deliverTo(subscriber, revision, event);
+        }
         return;
       case "account": {
         const isForFew = this.#byAccount.of(audience.accountId).size <= FEW_MAX;
@@ -358,7 +361,8 @@ function isVisible(
   accountId: number,
   revision: number,
 ): boolean {
-  if (audience.kind === "everyone") return true;
+  if (audience.kind === "everyone")
+    return accessCache.knows(accountId, audience.aboutId ?? accountId);
   const member = accessCache.membership(audience.roomId, accountId);
   // It was in the room then, and has not left since.
   const wasIn = member !== undefined && member.joinedRevision <= revision;

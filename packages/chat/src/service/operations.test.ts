@@ -13,6 +13,7 @@ import {
   RoomVisibility,
 } from "@parley/protocol";
 import { expect, test, vi } from "vitest";
+import { COMPANY, FACTOR_SECRET } from "../../test/support/company.ts";
 import {
   quietLogger,
   seededRandom,
@@ -220,8 +221,49 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("ann", "setAccountActive", { username: "fay", active: false });
   await say("ann", "transferOwnership", { username: "bob" });
   await say("bob", "transferOwnership", { username: "ann" });
+  await runCompany(say, linkSecret);
   await say("bob", "logout", {});
   return answers;
+}
+
+async function runCompany(say: Ask, secret: string): Promise<void> {
+  await say("ann", "updateTeam", { name: "Acme" });
+  await say("ann", "setAccountRole", { username: "bob", role: 3 });
+  await say("bob", "renameAccount", { username: "fay", displayName: "Fay" });
+  await say("bob", "resetAccess", { username: "fay" });
+  await say("bob", "removeAccount", { username: "fay" });
+  const { room } = await say("bob", "createRoom", { name: "News", visibility: 1 });
+  await say("bob", "setRoomRules", { roomId: room?.id ?? 0, announcements: true });
+  const { groupId } = await say("bob", "saveUserGroup", { name: "crew" });
+  await say("bob", "listUserGroupMembers", { groupId });
+  const reads = [
+    "getTeam",
+    "getOverview",
+    "getOwnPerson",
+    "listUserGroups",
+    "listPublicRooms",
+  ] as const;
+  for (const name of reads) await say("bob", name, {});
+  await say("bob", "listPeople", { text: "bob" });
+  await say("bob", "listAudit", { text: "nothing" });
+  await say("bob", "deleteUserGroup", { groupId });
+  await say("ann", "setScimToken", { secret });
+  await say("ann", "setEmail", { username: "bob", email: "bob@example.org" });
+  await say("ann", "mailLink", { username: "bob" });
+  await say("ann", "testMail", { email: "ann@example.org" });
+  await say("ann", "setOwnEmail", { email: "ann@example.org", password: PASSWORD });
+  await say("ann", "setDigest", { enabled: false });
+  await say("gil", "forgotPassword", { name: "bob" });
+  await say("gil", "beginSignOn", { secret });
+  await say("ann", "linkProvider", { secret, url: "{}" });
+  await say("gil", "finishSignOn", { secret, url: "{}" });
+  await say("ann", "confirmDevice", await say("shell", "signInDevice", { secret }));
+  await say("ann", "addSecondFactor", {
+    username: "ann",
+    password: PASSWORD,
+    secret: FACTOR_SECRET,
+  });
+  await say("ann", "removeSecondFactor", {});
 }
 
 function unaryAsk(world: World): Ask {
@@ -259,8 +301,8 @@ function timeless(value: unknown): unknown {
 }
 
 test("every operation gives the same over unary calls and over a session", async () => {
-  const unary = await script(unaryAsk(await World.upgraded()));
-  const session = await script(sessionAsk(await World.upgraded()));
+  const unary = await script(unaryAsk(await World.upgraded(COMPANY)));
+  const session = await script(sessionAsk(await World.upgraded(COMPANY)));
   expect([...unary.keys()].sort()).toEqual(Object.keys(OPERATIONS).sort());
   for (const [name, answers] of unary) {
     expect(timeless(session.get(name)), name).toEqual(timeless(answers));
@@ -268,7 +310,7 @@ test("every operation gives the same over unary calls and over a session", async
 });
 
 test("the answers of the script are what they should be", async () => {
-  const answers = await script(unaryAsk(await World.upgraded()));
+  const answers = await script(unaryAsk(await World.upgraded(COMPANY)));
   const failures = [...answers].flatMap(([name, list]) =>
     list.flatMap((answer) => {
       const { failed } = answer as { failed?: string };
@@ -293,6 +335,7 @@ test("the answers of the script are what they should be", async () => {
       "getAccount ACCOUNT_NOT_FOUND",
       "joinRoom ROOM_NOT_FOUND",
       "removeMember ACCOUNT_NOT_FOUND",
+      "removeSecondFactor INVALID_ARGUMENT",
       "listMembers PERMISSION_DENIED",
       "send NOT_A_MEMBER",
       "upload INVALID_ARGUMENT",
@@ -308,6 +351,7 @@ test("the answers of the script are what they should be", async () => {
       "search INVALID_ARGUMENT",
       "deleteAccount WRONG_CREDENTIALS",
       "runCommand APP_UNAVAILABLE",
+      "addSecondFactor WRONG_CODE",
       "click ACTION_NOT_FOUND",
       "post PERMISSION_DENIED",
       "updatePost PERMISSION_DENIED",

@@ -65,6 +65,8 @@ export class PresenceWatch {
   readonly #replica: Pick<Replica, "isOnline" | "onPresence">;
   readonly #clock: Clock;
   readonly #watchers = new Map<PresenceWatcher, ReadonlySet<number>>();
+  /** Whom each may be told of. For a guest that changes with its rooms. */
+  readonly #knows = new WeakMap<PresenceWatcher, (accountId: number) => boolean>();
   readonly #accounts = new Map<number, Watched>();
   /** Who may have come or gone since the last push. */
   readonly #changed = new Set<number>();
@@ -81,11 +83,16 @@ export class PresenceWatch {
   }
 
   /** Replaces the watcher's list, and tells it the state of everybody on it. */
-  watch(watcher: PresenceWatcher, accountIds: readonly number[]): void {
+  watch(
+    watcher: PresenceWatcher,
+    accountIds: readonly number[],
+    knows: (accountId: number) => boolean,
+  ): void {
     this.end(watcher);
     if (accountIds.length === 0) return;
     const ids = new Set(accountIds);
     this.#watchers.set(watcher, ids);
+    this.#knows.set(watcher, knows);
     const news = noNews();
     for (const id of ids) {
       const watched = this.#accounts.get(id) ?? {
@@ -95,7 +102,7 @@ export class PresenceWatch {
       watched.watchers.add(watcher);
       this.#accounts.set(id, watched);
       // What the other watchers know. If it is out of date, the next push corrects them all.
-      add(news, id, watched.online);
+      add(news, id, watched.online && knows(id));
     }
     watcher.presence(news, true);
   }
@@ -130,6 +137,7 @@ export class PresenceWatch {
       if (watched === undefined || watched.online === online) continue;
       watched.online = online;
       for (const watcher of watched.watchers) {
+        if (!this.#knows.get(watcher)?.(id)) continue;
         const told = news.get(watcher) ?? noNews();
         add(told, id, online);
         news.set(watcher, told);

@@ -53,22 +53,24 @@ test("reading, a connection and a stream each prolong a sign-in, up to the cap",
   expect(tokens.map((token) => isSignedIn(world, token))).toEqual([true, true, true, false]);
   await client.call("updateProfile", { displayName: "Still here" });
   expect(sink.ended).toBe(false);
-  // One entry a day for all three, and none once they have reached the cap.
-  expect(renewals(world).length).toBeLessThanOrEqual(6);
+  // One entry a day for all three. At the cap it only notes their use.
+  expect(renewals(world).length).toBeLessThanOrEqual(9);
   await pass(world, 1);
   expect(tokens.filter((token) => isSignedIn(world, token))).toEqual([]);
   expect(client.goAway?.reason).toBe("UNAUTHENTICATED");
   expect(sink.endedWith).toMatchObject({ reason: "UNAUTHENTICATED" });
 });
 
-test("a lifetime that the operator has set is absolute, and costs no entry", async () => {
+test("a lifetime that the operator has set is absolute, and its last use still shows", async () => {
   const world = await World.upgraded({ tuning: { ...tuning, tokenTtlMs: tuning.signInIdleMs } });
   const { token } = await world.register("ann");
   const sink = stream(world, token);
   await pass(world, 3);
   expect(sink.ended).toBe(false);
+  const [own] = (await world.call("listSessions", {}, token)).sessions;
+  expect(own?.usedAtMs).toBeGreaterThan(own?.createdAtMs ?? 0);
   await pass(world, 1);
-  expect([isSignedIn(world, token), sink.ended, renewals(world)]).toEqual([false, true, []]);
+  expect([isSignedIn(world, token), sink.ended]).toEqual([false, true]);
 });
 
 test("a sign-in from before the upgrade is prolonged after it", async () => {

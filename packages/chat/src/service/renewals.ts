@@ -50,11 +50,15 @@ export class Renewals {
     const { tuning, replica, clock } = this.#parts;
     const { time, stateVersion } = replica.accessCache;
     const signIn = replica.accessCache.signIn(signInId);
-    if (signIn?.bot) return Math.abs(clock.wallMs() - signIn.bot.usedAtMs) >= BOT_USE_STEP_MS;
-    if (tuning.tokenTtlMs !== 0 || stateVersion < STATE_VERSION_0_3_0) return false;
-    if (signIn === undefined || signIn.expiresAtMs === signIn.expiresAtMsMax) return false;
+    if (signIn === undefined || stateVersion < STATE_VERSION_0_3_0) return false;
     const leftMs = signIn.expiresAtMs - time.ageMs;
-    return leftMs > 0 && leftMs <= tuning.signInIdleMs - tuning.signInRenewalMs;
+    if (leftMs <= 0) return false;
+    if (signIn.expiresAtMs !== signIn.expiresAtMsMax) {
+      return tuning.tokenTtlMs === 0 && leftMs <= tuning.signInIdleMs - tuning.signInRenewalMs;
+    }
+    // It can't be prolonged, but its list shows its last use.
+    const stepMs = signIn.bot ? BOT_USE_STEP_MS : tuning.signInRenewalMs;
+    return Math.abs(clock.wallMs() - signIn.usedAtMs) >= stepMs;
   }
 
   #arm(): void {

@@ -50,7 +50,7 @@ export interface SessionHandler {
 export interface SessionParts extends SubscriptionParts {
   readonly nodeId: number;
   readonly logger: Logger;
-  readonly replica: Progress & Pick<Replica, "view">;
+  readonly replica: Progress & Pick<Replica, "accessCache" | "view">;
   readonly dispatcher: RequestRunner & Pick<Dispatcher, "authentication" | "ownAccount">;
   readonly presence: Presence;
   readonly typing: Typing;
@@ -200,9 +200,11 @@ export class Session implements SessionHandler, Flushable {
   }
 
   #watch(accountIds: readonly number[]): void {
+    const { replica, presenceWatch } = this.#parts;
+    const knows = (id: number) => replica.accessCache.knows(this.#identity?.accountId ?? 0, id);
     if (accountIds.length > LIMITS.watchedAccountsMax) this.leave("TOO_LARGE");
     else if (this.#isServed && hasScope(this.#identity, BotScope.BOT_SCOPE_PEOPLE))
-      this.#parts.presenceWatch.watch(this.#outlet, accountIds);
+      presenceWatch.watch(this.#outlet, accountIds, knows);
   }
 
   /** Signed in, and neither revoked nor ended. */

@@ -1,9 +1,16 @@
 // Who may see and do what in a room. Each function that returns a row throws where there is none.
 import { BlockList, ParleyError, RoomRole, RoomVisibility } from "@parley/protocol";
-import { accountDeactivated } from "../checks.ts";
+import { accountDeactivated, administers, ensure, noAccount } from "../checks.ts";
+import { scalar } from "../sql/database.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import type { ApplyContext, Rows } from "./context.ts";
-import type { AccountRow, MemberRow, MessageRow, RoomRow } from "./tables.ts";
+import {
+  type AccountRow,
+  MEMBERS,
+  type MemberRow,
+  type MessageRow,
+  type RoomRow,
+} from "./tables.ts";
 
 /** The end of a mute that lasts until an admin lifts it. */
 export const UNTIL_LIFTED = Number.MAX_SAFE_INTEGER;
@@ -27,7 +34,7 @@ export function isAdmin(member: Pick<MemberRow, "role"> | undefined): boolean {
 }
 
 export function isOwner(member: MemberRow): boolean {
-  return member.role === RoomRole.ROOM_ROLE_OWNER;
+  return member.role >= RoomRole.ROOM_ROLE_OWNER;
 }
 
 /** A direct room of three or more. */
@@ -89,13 +96,21 @@ export function bannedFromRoom(): ParleyError {
   return new ParleyError("BANNED", "You are banned from this room.");
 }
 
-function isKnown(room: RoomRow | undefined, member: MemberRow | undefined): room is RoomRow {
+function isKnown(
+  room: RoomRow | undefined,
+  member: MemberRow | undefined,
+  account: AccountRow | undefined,
+): room is RoomRow {
   const isMember = member !== undefined && member.role !== 0;
-  return room !== undefined && !room.deleted && (isMember || isPublic(room));
+  return room !== undefined && !room.deleted && (isMember || (isPublic(room) && !account?.guest));
 }
 
-export function visibleRoom(room: RoomRow | undefined, member: MemberRow | undefined): RoomRow {
-  if (!isKnown(room, member)) throw noRoom();
+export function visibleRoom(
+  room: RoomRow | undefined,
+  member: MemberRow | undefined,
+  account: AccountRow,
+): RoomRow {
+  if (!isKnown(room, member, account)) throw noRoom();
   if (member?.banned) throw bannedFromRoom();
   return room;
 }
@@ -108,7 +123,7 @@ export function readableRoom(
 ): { room: RoomRow; role: number; floor: number } {
   const member = rows.memberRow(roomId, account.id);
   if (account.bot && !member?.role) throw noRoom();
-  const room = visibleRoom(rows.room(roomId), member);
+  const room = visibleRoom(rows.room(roomId), member, account);
   return { room, role: member?.role ?? 0, floor: historyFloor(room, member) };
 }
 
@@ -120,8 +135,9 @@ export function canSeeMessage(
   { id }: Pick<AccountRow, "id">,
 ): boolean {
   const [room, member] = [rows.room(roomId), rows.memberRow(roomId, id)];
-  if (!member?.role && rows.account(id)?.bot) return false;
-  return isKnown(room, member) && !member?.banned && seq > historyFloor(room, member);
+  const account = rows.account(id);
+  if (!member?.role && account?.bot) return false;
+  return isKnown(room, member, account) && !member?.banned && seq > historyFloor(room, member);
 }
 
 export function membershipOf(
@@ -130,15 +146,79 @@ export function membershipOf(
   account: AccountRow,
 ): Membership {
   const member = state.memberRow(roomId, account.id);
-  const room = visibleRoom(state.room(roomId), member);
+  const room = visibleRoom(state.room(roomId), member, account);
   if (member !== undefined && member.role !== 0) return { room, member };
   throw new ParleyError("NOT_A_MEMBER", "You are not a member of this room.");
+}
+
+/** The instance's admins moderate every public room. They need not be in it. */
+export function moderates(
+  rows: Rows,
+  room: RoomRow | undefined,
+  account: AccountRow | undefined,
+): boolean {
+  const isOpen = room?.deleted === false && isPublic(room);
+  return isOpen && administers(account) && rows.meta.stateVersion >= STATE_VERSION_0_3_0;
+}
+
+/** For managing a room. A moderator gets a row that outranks its owners, and must not be saved. */
+export function authorityIn(
+  context: ApplyContext,
+  roomId: number,
+  account: AccountRow,
+): Membership {
+  const room = context.state.room(roomId);
+  if (!room || !moderates(context.state, room, account))
+    return membershipOf(context, roomId, account);
+  const role = RoomRole.ROOM_ROLE_OWNER + 1;
+  return { room, member: { ...MEMBERS.blank, roomId, accountId: account.id, role } };
+}
+
+const SHARED_ROOM = scalar(
+  `SELECT 1 FROM members own CROSS JOIN members other ON other.room_id = own.room_id
+   WHERE own.account_id = ? AND own.role <> 0 AND other.account_id = ? AND other.role <> 0`,
+);
+
+/** For reads. A guest knows only the people in its rooms, and that an account is deleted. */
+export function knows(
+  { db }: Rows,
+  viewer: AccountRow,
+  other: AccountRow | undefined,
+): other is AccountRow {
+  if (other === undefined) return false;
+  const isOpen = !viewer.guest || viewer.id === other.id || other.deleted;
+  return isOpen || db.number(SHARED_ROOM, viewer.id, other.id) === 1;
+}
+
+/** The same in apply, where the table of members lags behind the memory. */
+export function knownAccount(
+  context: ApplyContext,
+  viewer: AccountRow,
+  accountId: number,
+): AccountRow {
+  const { state } = context;
+  const isShared = (roomId: number) => state.member(roomId, accountId) !== undefined;
+  const isOpen = !viewer.guest || viewer.id === accountId;
+  if (isOpen || [...state.roomIdsOf(viewer.id)].some(isShared))
+    return accountOf(context, accountId);
+  throw noAccount();
+}
+
+/** Somebody has made it their own, so whoever else got in would read what is theirs. */
+export function isInUse({ passwordHash, linked, lastSeenMs }: AccountRow): boolean {
+  return passwordHash !== "" || linked || lastSeenMs > 0;
+}
+
+export function personOf(context: ApplyContext, accountId: number): AccountRow {
+  const account = accountOf(context, accountId);
+  ensure(!account.bot, `${account.username} is a bot.`);
+  return account;
 }
 
 export function accountOf({ state }: ApplyContext, accountId: number): AccountRow {
   const account = state.liveAccount(accountId);
   if (account !== undefined) return account;
-  throw new ParleyError("ACCOUNT_NOT_FOUND", "There is no such account.");
+  throw noAccount();
 }
 
 /** For whatever would leave others believing that the account will read or act. */
@@ -169,8 +249,13 @@ export function visibleMessage(
   throw new ParleyError("MESSAGE_NOT_FOUND", `Message ${seq} no longer exists.`);
 }
 
+export function checkNotArchived({ archived }: RoomRow): void {
+  if (archived) throw new ParleyError("MUTED", "This room is archived.", { subject: "archived" });
+}
+
 /** A mute ends by the chat's date, which is the same on every node. */
-export function checkNotMuted({ dateMs }: ApplyContext, { member }: Membership): void {
+export function checkNotMuted({ dateMs }: ApplyContext, { room, member }: Membership): void {
+  checkNotArchived(room);
   const untilMs = member.writeForbiddenUntilMs;
   if (dateMs >= untilMs) return;
   if (untilMs === UNTIL_LIFTED)

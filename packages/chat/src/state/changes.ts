@@ -1,6 +1,6 @@
 // What applying a command tells the rest of the node: changes for the access cache, and events for
 // clients. Both are plain data, so that they cross threads.
-import type { Account } from "@parley/protocol";
+import type { Account, AuditEntry } from "@parley/protocol";
 import type { AccountRow, MemberRow, RoomRow, SignInRow } from "./tables.ts";
 import type { ChatTime } from "./time.ts";
 
@@ -19,7 +19,8 @@ export type Audience =
       /** Delivered only while the account is in this room; 0 = always. */
       readonly roomId: number;
     }
-  | { readonly kind: "everyone" };
+  /** Guests get an event about an account only if they know it. */
+  | { readonly kind: "everyone"; readonly aboutId?: number };
 
 /** An encoded `parley.v1.Event` on its way to its audience: encoded once, sent to many. */
 export interface Delivery {
@@ -31,15 +32,15 @@ type Part<Row, Field extends keyof Row> = Readonly<Pick<Row, Field>>;
 
 type CachedAccount = Part<AccountRow, "username" | "displayName" | "owner" | "deleted"> &
   Part<AccountRow, "lastSeenMs" | "credentialsRevision" | "readsHidden"> &
-  Part<Account, "avatarVersion" | "status" | "deactivated" | "bot"> & {
+  Part<Account, "avatarVersion" | "status" | "deactivated" | "bot" | "admin" | "guest"> & {
     readonly usernameKey: string;
   };
 
 type CachedSignIn = Part<
   SignInRow,
-  "accountId" | "tokenHash" | "expiresAtMs" | "expiresAtMsMax"
+  "accountId" | "tokenHash" | "expiresAtMs" | "expiresAtMsMax" | "usedAtMs"
 > & {
-  readonly bot?: Part<SignInRow, "grants" | "roomId" | "usedAtMs"> | undefined;
+  readonly bot?: Part<SignInRow, "grants" | "roomId"> | undefined;
 };
 
 type CachedRoom = Part<RoomRow, "visibility" | "deleted" | "historyOpenedRevision">;
@@ -70,6 +71,8 @@ export type AccessChange =
       readonly accountId: number;
       readonly seq: number;
     }
+  /** For the server's log. The cache does not keep it. */
+  | { readonly kind: "audit"; readonly entry: AuditEntry }
   /** The space that all files take, and their quota. */
   | { readonly kind: "files"; readonly bytes: number; readonly quotaBytes: number }
   /** An entry of a feature's `CachedMap`. Without a value, it is removed. */

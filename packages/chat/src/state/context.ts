@@ -1,6 +1,7 @@
 // What an operation works with while it is applied, or while it reads.
 
-import { encode, LIMITS, Message } from "@parley/protocol";
+import { type Command, encode, LIMITS, Message } from "@parley/protocol";
+import { type Actor, NOBODY } from "../actor.ts";
 import type { Connection, HashedConnection } from "../sql/database.ts";
 import { cleanUsername, foldName } from "../text.ts";
 import { blockedIds } from "./access.ts";
@@ -27,7 +28,7 @@ import { accountChangedEvent, authorName, profileView } from "./views.ts";
 /** The lookups that apply and reads have in common, so that they can share their rules. */
 export interface Rows {
   readonly db: Connection;
-  readonly meta: Pick<MetaRow, "appliedIndex">;
+  readonly meta: Pick<MetaRow, "appliedIndex" | "stateVersion">;
   readonly time: ChatTime;
   account(id: number): AccountRow | undefined;
   room(id: number): RoomRow | undefined;
@@ -43,6 +44,8 @@ export class ApplyContext implements ChatTime {
   readonly revision: number;
   readonly changes: AccessChange[] = [];
   readonly deliveries: Delivery[] = [];
+  /** Who gave the command, and from where. */
+  caller: Actor & Pick<Command, "remote"> = NOBODY;
 
   constructor(state: ChatState, revision: number) {
     this.state = state;
@@ -93,7 +96,7 @@ export class ApplyContext implements ChatTime {
   publishAccount(account: AccountRow, change?: Partial<AccountRow>): void {
     this.saveAccount(account, { ...change, changedRevision: this.revision });
     const event = accountChangedEvent(this.revision, account);
-    this.deliveries.push({ audience: { kind: "everyone" }, event });
+    this.deliveries.push({ audience: { kind: "everyone", aboutId: account.id }, event });
   }
 
   /** Changes a message, and tells those who can see it. */
@@ -180,9 +183,11 @@ export function blockedChange(account: AccountRow): AccessChange {
 
 export function signInChange(signIn: SignInRow): AccessChange {
   const { id: sessionId, accountId, tokenHash, expiresAtMs, expiresAtMsMax } = signIn;
-  const { grants, roomId, usedAtMs } = signIn;
-  const bot = grants === 0 ? undefined : { grants, roomId, usedAtMs };
-  return { kind: "sign-in", sessionId, accountId, tokenHash, expiresAtMs, expiresAtMsMax, bot };
+  const { grants, roomId } = signIn;
+  const bot = grants === 0 ? undefined : { grants, roomId };
+  const usedAtMs = signIn.usedAtMs || (bot ? 0 : signIn.createdAtMs);
+  const times = { expiresAtMs, expiresAtMsMax, usedAtMs };
+  return { kind: "sign-in", sessionId, accountId, tokenHash, ...times, bot };
 }
 
 export function roomChange(room: RoomRow): AccessChange {

@@ -4,6 +4,10 @@ import type { AccountRow, MemberRow, MessageRow, RoomRow, SignInRow } from "./ta
 
 /** What each hook is about. */
 export interface HookSubjects {
+  /** A person's. It has been saved. */
+  onAccountCreated: AccountRow;
+  /** It has become an admin, a member, a guest or the owner. */
+  onAccountRoleChanged: AccountRow;
   /** The account is being deactivated or deleted, so nothing may act for it any more. */
   onAccessEnded: AccountRow;
   /** Follows `onAccessEnded`. The account still has its names and its rooms. */

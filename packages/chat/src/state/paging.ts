@@ -1,5 +1,6 @@
 // Page sizes and page tokens. Whatever is wrong with them is thrown as a ParleyError.
 import { LIMITS, ParleyError } from "@parley/protocol";
+import { looseName } from "@parley/protocol/text";
 import { invalid } from "../checks.ts";
 import { hashText, hashValues, type SqlValue } from "../sql/hash.ts";
 import { roomKeyOf } from "../text.ts";
@@ -71,6 +72,15 @@ export function foldPattern(pattern: string): string {
     throw new ParleyError("TOO_LARGE", `A pattern has at most ${LIMITS.patternBytesMax} bytes.`);
   }
   return roomKeyOf(pattern);
+}
+
+/** Whether each typed word occurs in one of some texts, whatever the case and the accents. */
+export function wordsMatcher(typed: string): (...texts: string[]) => boolean {
+  const words = looseName(foldPattern(typed)).match(/[^\s@#]\S*/g) ?? [];
+  return (...texts) => {
+    const all = words.length === 0 ? "" : looseName(texts.join(" "));
+    return words.every((word) => all.includes(word));
+  };
 }
 
 /** An empty pattern matches every name. */

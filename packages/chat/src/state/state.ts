@@ -217,6 +217,12 @@ export class ChatState implements Rows {
     return this.#publicRooms.get(nameKey);
   }
 
+  /** In id order. It looks at every public room. */
+  defaultRooms(): RoomRow[] {
+    const rooms = [...this.#publicRooms.values()].filter(({ isDefault }) => isDefault);
+    return rooms.sort((x, y) => x.id - y.id);
+  }
+
   directRoom(people: DirectPeople): RoomRow | undefined {
     return this.#directRooms.get(directKey(people));
   }
@@ -265,9 +271,8 @@ export class ChatState implements Rows {
   isActive(member: MemberRow): boolean {
     const account = this.account(member.accountId);
     if (member.role === 0 || account?.deactivated) return false;
-    return (
-      account?.passwordHash !== "" || isOwner(member) || this.stateVersion < STATE_VERSION_0_3_0
-    );
+    const canSignIn = account?.passwordHash !== "" || account.linked;
+    return canSignIn || isOwner(member) || this.stateVersion < STATE_VERSION_0_3_0;
   }
 
   hasActiveMember(roomId: number): boolean {

@@ -41,6 +41,13 @@ export const ACCOUNTS = new Table("accounts", {
     savedRevision: int,
     /** A program uses it. It has no password. */
     bot: bool,
+    /** At most one of these two is set, and neither for the owner. */
+    admin: bool,
+    guest: bool,
+    /** It can sign in through the provider. */
+    linked: bool,
+    /** The admin who knows its password link; 0 = the owner, or nobody. */
+    linkMakerId: int,
   },
   addedFrom: "linkHash",
   unique: { accounts_by_name: "(username_key) WHERE username_key IS NOT NULL" },
@@ -64,7 +71,7 @@ export const SIGN_INS = new Table("sessions", {
     grants: int,
     /** Where a webhook posts. */
     roomId: int,
-    /** The date of a bot's token's last use. */
+    /** The date of its last use, as of its last renewal. */
     usedAtMs: int,
   },
   addedFrom: "expiresAtMsMax",
@@ -107,6 +114,10 @@ export const ROOMS = new Table("rooms", {
     formerNames: text,
     /** Ordinary members may pin. It is here because every view of the room shows it. */
     membersPin: bool,
+    /** So are these three; see features/room-rules.ts. */
+    archived: bool,
+    announcements: bool,
+    isDefault: bool,
   },
   addedFrom: "replyCount",
   // Not unique: rows are written once per transaction, and two rooms may swap names within one.

@@ -39,9 +39,13 @@ export function accountView(row: AccountRow): Account {
   };
 }
 
-export function profileView(row: AccountRow): Pick<Account, "avatarVersion" | "status"> {
+export function profileView(
+  row: AccountRow,
+): Pick<Account, "avatarVersion" | "status" | "admin" | "guest"> {
   const { statusEmoji: emoji, statusText: text, statusUntilMs: untilMs } = row;
   return {
+    admin: row.admin || undefined,
+    guest: row.guest || undefined,
     avatarVersion: row.avatarVersion || undefined,
     status: untilMs === 0 ? undefined : { emoji, text, untilMs },
   };
@@ -93,6 +97,9 @@ export function roomView(
     ...othersView(others),
     former: formerNamesFor(row, isMember ? viewer : undefined),
     membersPin: row.membersPin || undefined,
+    archived: row.archived || undefined,
+    announcements: row.announcements || undefined,
+    isDefault: row.isDefault || undefined,
     createdAtMs: row.createdAtMs,
     deleted: row.deleted,
     ...counts,

@@ -1,6 +1,7 @@
 // Rooms with all kinds of people, for permission tests. Each successful write is undone by
 // replaying the log into a fresh world.
 import {
+  AccountRole,
   BotScope,
   BotTokenKind,
   OPERATIONS,
@@ -10,6 +11,7 @@ import {
   RoomRole,
   RoomVisibility,
 } from "@parley/protocol";
+import { COMPANY } from "./company.ts";
 import { World } from "./server-world.ts";
 
 const { ROOM_VISIBILITY_PUBLIC, ROOM_VISIBILITY_PRIVATE, ROOM_VISIBILITY_DIRECT } = RoomVisibility;
@@ -22,10 +24,13 @@ export const FILE = {
   data: new Uint8Array(1),
 };
 
-/** `root` owns the instance. `owner` to `removed` have that part in the square and the attic. */
+/**
+ * `root` owns the instance, and `deputy` is its admin. `owner` to `removed` have that part in the
+ * square and the attic. `guest` is a guest in both, and `visitor` one in no room.
+ */
 export const PEOPLE = [
   ...["root", "owner", "admin", "member", "muted", "stranger", "banned", "removed"],
-  ...["paul", "nina", "blocker", "blocked", "gone"],
+  ...["paul", "nina", "blocker", "blocked", "gone", "deputy", "guest", "visitor"],
 ] as const;
 /** Each names a token of the bot that has only this scope. That of "bot" has all. */
 export const SCOPES = ["write", "read", "react", "files", "people", "join"] as const;
@@ -34,11 +39,13 @@ type Person = (typeof PEOPLE)[number];
 /** Texts that only some may be shown. */
 export const WHISPERS = {
   "whisper before they came": ["owner"],
-  "whisper in the attic": ["owner", "admin", "member", "muted", "paul"],
-  "what the attic is for": ["owner", "admin", "member", "muted", "paul"],
+  "whisper in the attic": ["owner", "admin", "member", "muted", "paul", "guest"],
+  "what the attic is for": ["owner", "admin", "member", "muted", "paul", "guest"],
   "whisper between two": ["owner", "admin"],
   "whisper of the blocked": ["blocker", "blocked"],
-} as const satisfies Record<string, readonly Person[]>;
+  "Known to no guest": [...PEOPLE.filter((one) => !/guest|visitor/.test(one)), "bot", ...SCOPES],
+  "nina@example.org": ["root", "deputy", "nina"],
+} as const satisfies Record<string, readonly string[]>;
 
 /** What a request can name. */
 export interface Place {
@@ -51,6 +58,9 @@ export interface Place {
   readonly dueAtMs: number;
   /** A bot that is in the square. Its first token has the next id. */
   readonly botId: number;
+  /** A user group with nina in it. */
+  readonly groupId: number;
+  readonly ninaId: number;
 }
 
 /** Public, private, direct, direct with a block, and ids that don't exist. */
@@ -66,7 +76,7 @@ export interface Answer {
 
 export class PermissionFixture {
   readonly places: Readonly<Record<PlaceName, Place>>;
-  /** Also of guests whose sign-in does not count. */
+  /** Also of those whose sign-in does not count. */
   readonly #tokens: ReadonlyMap<string, string>;
   readonly #log: readonly Uint8Array[];
   #world: World;
@@ -100,11 +110,21 @@ export class PermissionFixture {
     }
   }
 
+  /** After the last request. */
+  async newestAuditId(): Promise<number> {
+    const { entries } = await this.#world.call(
+      "listAudit",
+      { pageSize: 1 },
+      this.#tokens.get("deputy"),
+    );
+    return entries[0]?.id ?? 0;
+  }
+
   async #untouched(): Promise<World> {
     if (!this.#isChanged) return this.#world;
     // Another seed than the log's own, whose tokens are in use.
     this.#seed += 1;
-    const world = await World.start({ seed: this.#seed });
+    const world = await World.start({ ...COMPANY, seed: this.#seed });
     for (const command of this.#log) world.log.append(command);
     await world.clock.until(() => world.log.appliedRevision === world.log.lastIndex);
     this.#isChanged = false;
@@ -113,7 +133,7 @@ export class PermissionFixture {
   }
 
   static async build(): Promise<PermissionFixture> {
-    const world = await World.upgraded();
+    const world = await World.upgraded(COMPANY);
     const tokens = new Map<string, string>();
     for (const name of PEOPLE) tokens.set(name, (await world.register(name)).token);
     const as = <N extends OperationName>(who: Person, name: N, request: Partial<RequestOf<N>>) =>
@@ -128,11 +148,32 @@ export class PermissionFixture {
       as(who, "send", { roomId, threadRootSeq: 2, body: "yes", clientMessageId: `${roomId} yes` });
     const dueAtMs = Math.floor(world.clock.wallMs()) + 3_600_000;
     const botId = await addBot(world, tokens);
+    await as("root", "setAccountRole", {
+      username: "deputy",
+      role: AccountRole.ACCOUNT_ROLE_ADMIN,
+    });
+    for (const username of ["guest", "visitor"]) {
+      await as("root", "setAccountRole", { username, role: AccountRole.ACCOUNT_ROLE_GUEST });
+    }
+    await as("root", "setEmail", { username: "nina", email: "nina@example.org" });
+    await as("nina", "setProfileDetails", { jobTitle: "Known to no guest" });
+    const ninaId =
+      (await as("nina", "updateProfile", { displayName: "Known to no guest" })).account?.id ?? 0;
+    const { groupId } = await as("root", "saveUserGroup", { name: "crew", add: ["nina"] });
+    const shared = { dueAtMs, botId, groupId, ninaId };
     const furnish = async (name: string, visibility: 1 | 2, topic: string, words: string[]) => {
       const { room } = await as("owner", "createRoom", { name, visibility, topic });
       const roomId = room?.id ?? 0;
       await say("owner", roomId, words[0] ?? "");
-      for (const username of ["admin", "member", "muted", "banned", "removed", "paul"] as const) {
+      for (const username of [
+        "admin",
+        "member",
+        "muted",
+        "banned",
+        "removed",
+        "paul",
+        "guest",
+      ] as const) {
         await as("owner", "inviteMember", { roomId, username });
       }
       await as("owner", "setRole", { roomId, username: "admin", role: RoomRole.ROOM_ROLE_ADMIN });
@@ -144,7 +185,7 @@ export class PermissionFixture {
       const invite = { roomId, secret: `${name}-`.padEnd(22, "x") };
       const inviteId = (await as("owner", "createInvite", invite)).invite?.id ?? 0;
       const { id: laterId } = await as("paul", "scheduleMessage", { roomId, body: "hi", dueAtMs });
-      return { roomId, visibility, fileId, inviteId, laterId, dueAtMs, botId };
+      return { roomId, visibility, fileId, inviteId, laterId, ...shared };
     };
     const talk = async (one: Person, other: Person, text: string) => {
       const { room } = await as(one, "openDirect", { username: other });
@@ -158,8 +199,7 @@ export class PermissionFixture {
         fileId,
         inviteId: 0,
         laterId: 0,
-        dueAtMs,
-        botId,
+        ...shared,
       };
     };
     const square = await furnish("Square", ROOM_VISIBILITY_PUBLIC, "all", ["hello", "hello again"]);

@@ -18,6 +18,7 @@ import { VirtualClock } from "@parley/sim";
 import { raiseStateVersionCommand } from "../../src/commands.ts";
 import { ChatService } from "../../src/service/chat-service.ts";
 import { DEFAULT_TUNING, type NodeTuning } from "../../src/service/config.ts";
+import type { ServiceParts } from "../../src/service/context.ts";
 import { DEFAULT_FAN_OUT_LIMITS, type FanOutLimits } from "../../src/service/fan-out.ts";
 import type { FrameSink, Logger, PasswordHasher, Random } from "../../src/service/ports.ts";
 import type { SessionHandler } from "../../src/service/session.ts";
@@ -74,7 +75,7 @@ export class TestSink implements FrameSink {
   }
 }
 
-export interface WorldOptions {
+export interface WorldOptions extends Pick<ServiceParts, "provider" | "mail" | "sealingSecret"> {
   readonly tuning?: Partial<NodeTuning>;
   readonly hasher?: PasswordHasher;
   /** Nodes that share tokens through one log need different ones. */
@@ -91,6 +92,7 @@ export class World {
 
   constructor(options: WorldOptions = {}) {
     this.service = new ChatService({
+      ...options,
       replica: this.log,
       chatStore: this.log.chatStore,
       clock: this.clock,

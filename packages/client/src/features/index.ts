@@ -1,5 +1,16 @@
 // The features of the SDK, one line each, with what they give to applications.
 export { ActivityList, type ActivityOptions, type ActivityPages, activityKey } from "./activity.ts";
+export {
+  AUDIT_CSV_HEADER,
+  administers,
+  auditCsvLine,
+  auditEntries,
+  type BulkOutcome,
+  changeMembers,
+  namesIn,
+  peopleOfGroup,
+  saveUserGroup,
+} from "./administration.ts";
 export { BlockedAccounts } from "./blocking.ts";
 export {
   addBotTo,
@@ -30,6 +41,7 @@ export { RoomEvents } from "./room-events.ts";
 export { SavedMessages } from "./saved.ts";
 export { fileNamesOf, type SnippetPart, snippetOf } from "./search.ts";
 export { searchLocalDays } from "./search-days.ts";
+export { type NewFactor, newSecondFactor } from "./second-factor.ts";
 export { shorterSearch } from "./shorter-search.ts";
 export { type Arrangement, isClosed, OwnSidebar } from "./sidebar.ts";
 export { statusOf, type TypedStatus, typedStatus } from "./status.ts";

@@ -75,8 +75,9 @@ function withSettings(room: Room, changed: Room): Room {
   // Members share the event, so it lacks this account's history floor.
   const hiddenUpToSeq = historyOpenedRevision > room.historyOpenedRevision ? 0 : room.hiddenUpToSeq;
   const history = { historyOpen, historyOpenedRevision, hiddenUpToSeq };
-  const { membersPin } = changed;
-  return { ...room, name, former, topic, visibility, deleted, membersPin, ...history };
+  const { membersPin, archived, announcements, isDefault } = changed;
+  const rules = { membersPin, archived, announcements, isDefault };
+  return { ...room, name, former, topic, visibility, deleted, ...rules, ...history };
 }
 
 /** The room's row after an event; undefined = the room is not in the account's list. */

@@ -23,6 +23,16 @@ export const LIMITS = {
   appBacklogMsMax: 86400000,
   /** How long an app may take to acknowledge an event, a command or a click. */
   appAnswerMsMax: 3000,
+  /** A page of the audit log, if the request names no size. */
+  auditPageDefault: 100,
+  /** A page of the audit log. */
+  auditPageMax: 1000,
+  /** The days for which the audit log is kept. */
+  auditDaysMin: 30,
+  /** Those days, until the owner changes them. */
+  auditDaysDefault: 365,
+  /** The most days that the owner can choose. */
+  auditDaysMax: 3650,
   /** A picture. */
   avatarBytesMax: 65536,
   /** Its longer side. */
@@ -95,6 +105,8 @@ export const LIMITS = {
   linkPreviewTextBytesMax: 240,
   /** A preview's picture. */
   linkPictureBytesMax: 1048576,
+  /** An email address. */
+  emailBytesMax: 254,
   /** The rooms that one account can be in. */
   roomsPerAccountMax: 5000,
   /** The members of one room. */
@@ -165,6 +177,8 @@ export const LIMITS = {
   roomEventSeqsMax: 200,
   /** The people whom one room event names. */
   roomEventPeopleMax: 3,
+  /** The rooms that new accounts join. */
+  defaultRoomsMax: 10,
   /** A room's name. */
   roomNameBytesMax: 128,
   /** A room's topic. */
@@ -239,6 +253,10 @@ export const LIMITS = {
   statusBytesMax: 256,
   /** How long a status lasts. */
   statusMsMax: 31536000000,
+  /** The team's name. */
+  teamNameBytesMax: 64,
+  /** The address of meetings. */
+  meetingUrlBytesMax: 512,
   /** The threads that one account follows, over all rooms. It bounds the cost of unread counts. */
   threadsFollowedMax: 1000,
   /** The accounts that a message names of those who replied in its thread. */
@@ -259,4 +277,12 @@ export const LIMITS = {
   rememberedRequestsPerAccountMax: 1000,
   /** How long a request id is valid. */
   requestIdTtlMs: 86400000,
+  /** The user groups of an instance. */
+  userGroupsMax: 1000,
+  /** The rooms of one user group. */
+  userGroupRoomsMax: 10,
+  /** The people whom one request adds to a user group, or removes. */
+  userGroupChangesMax: 100,
+  /** The people whom one message calls through user groups. */
+  groupMentionPeopleMax: 200,
 } as const;

@@ -281,7 +281,7 @@ export const OPENAPI: object = {
     "tags": [
      "Chat"
     ],
-    "description": "Creates an account without a password, and a link to set one (UsePasswordLink). It works in any registration mode. An existing account is left unchanged. Its own errors: PERMISSION_DENIED, USERNAME_TAKEN.",
+    "description": "Creates an account without a password, and a link to set one (UsePasswordLink). It works in any registration mode. An existing account is left unchanged. Its own errors: PERMISSION_DENIED, USERNAME_TAKEN, EMAIL_TAKEN.",
     "requestBody": {
      "content": {
       "application/json": {
@@ -364,6 +364,138 @@ export const OPENAPI: object = {
        "application/json": {
         "schema": {
          "$ref": "#/components/schemas/TransferOwnershipResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/SetAccountRole": {
+   "post": {
+    "operationId": "SetAccountRole",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Makes somebody an admin, a member or a guest. The owner's role changes only with TransferOwnership. Its own errors: PERMISSION_DENIED, ACCOUNT_NOT_FOUND.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/SetAccountRoleRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/SetAccountRoleResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/RenameAccount": {
+   "post": {
+    "operationId": "RenameAccount",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Changes somebody's names. Their sign-ins go on, and the old username is free at once. Its own errors: PERMISSION_DENIED, ACCOUNT_NOT_FOUND, USERNAME_TAKEN.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/RenameAccountRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/RenameAccountResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/RemoveAccount": {
+   "post": {
+    "operationId": "RemoveAccount",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Deletes somebody else's account, as DeleteAccount would. Its own errors: PERMISSION_DENIED, ACCOUNT_NOT_FOUND.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/RemoveAccountRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/RemoveAccountResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/ResetAccess": {
+   "post": {
+    "operationId": "ResetAccess",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Ends all of somebody's sign-ins. Its own errors: PERMISSION_DENIED, ACCOUNT_NOT_FOUND.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/ResetAccessRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/ResetAccessResponse"
         }
        }
       }
@@ -463,6 +595,39 @@ export const OPENAPI: object = {
        "application/json": {
         "schema": {
          "$ref": "#/components/schemas/ClickResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/ListAudit": {
+   "post": {
+    "operationId": "ListAudit",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Reads the audit log, newest first. A page of a search may be short or empty, and still have a successor. Its own errors: PERMISSION_DENIED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/ListAuditRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/ListAuditResponse"
         }
        }
       }
@@ -836,6 +1001,138 @@ export const OPENAPI: object = {
     }
    }
   },
+  "/v1/Chat/GetOwnPerson": {
+   "post": {
+    "operationId": "GetOwnPerson",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Reads the caller's address and ways of signing in.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/GetOwnPersonRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/GetOwnPersonResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/ListPeople": {
+   "post": {
+    "operationId": "ListPeople",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Lists the accounts of people, by username. Its own errors: PERMISSION_DENIED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/ListPeopleRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/ListPeopleResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/ListPublicRooms": {
+   "post": {
+    "operationId": "ListPublicRooms",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Lists all public rooms by name, also the archived ones and the caller's own. Its own errors: PERMISSION_DENIED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/ListPublicRoomsRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/ListPublicRoomsResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/GetOverview": {
+   "post": {
+    "operationId": "GetOverview",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Says how the instance is doing. Its own errors: PERMISSION_DENIED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/GetOverviewRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/GetOverviewResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
   "/v1/Chat/FindMessageAt": {
    "post": {
     "operationId": "FindMessageAt",
@@ -859,6 +1156,73 @@ export const OPENAPI: object = {
        "application/json": {
         "schema": {
          "$ref": "#/components/schemas/FindMessageAtResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/SignInDevice": {
+   "post": {
+    "operationId": "SignInDevice",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Gives the code to show. Ask again every two seconds, until the answer has a token.",
+    "security": [],
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/SignInDeviceRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/SignInDeviceResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/ConfirmDevice": {
+   "post": {
+    "operationId": "ConfirmDevice",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Lets the device that shows this code sign in as the caller, within two minutes. Its own errors: WRONG_CODE.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/ConfirmDeviceRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/ConfirmDeviceResponse"
         }
        }
       }
@@ -1420,6 +1784,205 @@ export const OPENAPI: object = {
        "application/json": {
         "schema": {
          "$ref": "#/components/schemas/RemoveLinkPreviewsResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/SetOwnEmail": {
+   "post": {
+    "operationId": "SetOwnEmail",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Mails a link to an address. Once that is opened, the address is the caller's. Its own errors: WRONG_CREDENTIALS, MAIL_FAILED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/SetOwnEmailRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/SetOwnEmailResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/SetEmail": {
+   "post": {
+    "operationId": "SetEmail",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Sets somebody's address. Whoever has it can then take the account, so only the owner can do this for an account that is in use. Its own errors: PERMISSION_DENIED, ACCOUNT_NOT_FOUND, EMAIL_TAKEN.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/SetEmailRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/SetEmailResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/SetDigest": {
+   "post": {
+    "operationId": "SetDigest",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Turns the mail about missed mentions and direct messages on or off.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/SetDigestRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/SetDigestResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/MailLink": {
+   "post": {
+    "operationId": "MailLink",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Mails somebody their invitation or, if their account is in use, a link that sets their password. Its own errors: PERMISSION_DENIED, ACCOUNT_NOT_FOUND, MAIL_FAILED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/MailLinkRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/MailLinkResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/ForgotPassword": {
+   "post": {
+    "operationId": "ForgotPassword",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Mails a link that sets the password. The answer is the same whether or not there is such an account. Its own errors: MAIL_FAILED.",
+    "security": [],
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/ForgotPasswordRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/ForgotPasswordResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/TestMail": {
+   "post": {
+    "operationId": "TestMail",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Sends a mail from the asked node, and waits for the mail server. Its own errors: PERMISSION_DENIED, MAIL_FAILED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/TestMailRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/TestMailResponse"
         }
        }
       }
@@ -2421,6 +2984,39 @@ export const OPENAPI: object = {
     }
    }
   },
+  "/v1/Chat/SetScimToken": {
+   "post": {
+    "operationId": "SetScimToken",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Replaces the directory's token. Its own errors: PERMISSION_DENIED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/SetScimTokenRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/SetScimTokenResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
   "/v1/Chat/GetPush": {
    "post": {
     "operationId": "GetPush",
@@ -2687,6 +3283,39 @@ export const OPENAPI: object = {
     }
    }
   },
+  "/v1/Chat/SetRoomRules": {
+   "post": {
+    "operationId": "SetRoomRules",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Changes a room's rules. Absent fields stay as they are. Its own errors: ROOM_NOT_FOUND, NOT_A_MEMBER, BANNED, DIRECT_ROOM, PERMISSION_DENIED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/SetRoomRulesRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/SetRoomRulesResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
   "/v1/Chat/CreateRoom": {
    "post": {
     "operationId": "CreateRoom",
@@ -2918,6 +3547,73 @@ export const OPENAPI: object = {
     }
    }
   },
+  "/v1/Chat/AddSecondFactor": {
+   "post": {
+    "operationId": "AddSecondFactor",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Gives an account its second factor. It takes the password instead of a token, since a sign-in may need the factor first. Its own errors: WRONG_CREDENTIALS, CREDENTIALS_CHANGED, WRONG_CODE, PERMISSION_DENIED.",
+    "security": [],
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/AddSecondFactorRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/AddSecondFactorResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/RemoveSecondFactor": {
+   "post": {
+    "operationId": "RemoveSecondFactor",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Removes the caller's second factor. Its own errors: WRONG_CODE, CODE_REQUIRED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/RemoveSecondFactorRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/RemoveSecondFactorResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
   "/v1/Chat/UpdateSidebar": {
    "post": {
     "operationId": "UpdateSidebar",
@@ -3023,7 +3719,7 @@ export const OPENAPI: object = {
     "tags": [
      "Chat"
     ],
-    "description": "Checks a password, and opens a sign-in. Repeated failures pause further attempts (RATE_LIMITED). Its own errors: WRONG_CREDENTIALS, CREDENTIALS_CHANGED, PERMISSION_DENIED.",
+    "description": "Checks a password, and opens a sign-in. Repeated failures pause further attempts (RATE_LIMITED). Its own errors: WRONG_CREDENTIALS, CREDENTIALS_CHANGED, PERMISSION_DENIED, CODE_REQUIRED, WRONG_CODE, SECOND_FACTOR_REQUIRED.",
     "security": [],
     "requestBody": {
      "content": {
@@ -3150,6 +3846,107 @@ export const OPENAPI: object = {
     }
    }
   },
+  "/v1/Chat/BeginSignOn": {
+   "post": {
+    "operationId": "BeginSignOn",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Gives the address at which a browser signs in at the provider. Its own errors: SIGN_ON_FAILED.",
+    "security": [],
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/BeginSignOnRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/BeginSignOnResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/FinishSignOn": {
+   "post": {
+    "operationId": "FinishSignOn",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Opens a sign-in, and creates the account if it is the first. Its own errors: SIGN_ON_FAILED, USERNAME_TAKEN, PERMISSION_DENIED.",
+    "security": [],
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/FinishSignOnRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/FinishSignOnResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/LinkProvider": {
+   "post": {
+    "operationId": "LinkProvider",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Takes the place of FinishSignOn, and connects the caller's account to who they are at the provider. Its own errors: SIGN_ON_FAILED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/LinkProviderRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/LinkProviderResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
   "/v1/Chat/SetStatus": {
    "post": {
     "operationId": "SetStatus",
@@ -3173,6 +3970,72 @@ export const OPENAPI: object = {
        "application/json": {
         "schema": {
          "$ref": "#/components/schemas/SetStatusResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/GetTeam": {
+   "post": {
+    "operationId": "GetTeam",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Reads the team's settings.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/GetTeamRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/GetTeamResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/UpdateTeam": {
+   "post": {
+    "operationId": "UpdateTeam",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Changes the team's settings. Absent fields stay as they are. Its own errors: PERMISSION_DENIED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/UpdateTeamRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/UpdateTeamResponse"
         }
        }
       }
@@ -3338,6 +4201,138 @@ export const OPENAPI: object = {
        "application/json": {
         "schema": {
          "$ref": "#/components/schemas/UnreadResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/SaveUserGroup": {
+   "post": {
+    "operationId": "SaveUserGroup",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Creates or changes a user group. Absent fields stay as they are. Its own errors: PERMISSION_DENIED, ACCOUNT_NOT_FOUND, GROUP_NOT_FOUND, ROOM_NOT_FOUND, USERNAME_TAKEN.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/SaveUserGroupRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/SaveUserGroupResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/DeleteUserGroup": {
+   "post": {
+    "operationId": "DeleteUserGroup",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Deletes a user group. Its people stay in their rooms. Its own errors: PERMISSION_DENIED, GROUP_NOT_FOUND.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/DeleteUserGroupRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/DeleteUserGroupResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/ListUserGroups": {
+   "post": {
+    "operationId": "ListUserGroups",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Lists all user groups, by name. Its own errors: PERMISSION_DENIED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/ListUserGroupsRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/ListUserGroupsResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/ListUserGroupMembers": {
+   "post": {
+    "operationId": "ListUserGroupMembers",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Lists the people of a user group. Its own errors: PERMISSION_DENIED, GROUP_NOT_FOUND.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/ListUserGroupMembersRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/ListUserGroupMembersResponse"
         }
        }
       }
@@ -3569,6 +4564,39 @@ export const OPENAPI: object = {
        "application/json": {
         "schema": {
          "$ref": "#/components/schemas/ReplaceServerResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Cluster/MakeOwner": {
+   "post": {
+    "operationId": "MakeOwner",
+    "tags": [
+     "Cluster"
+    ],
+    "description": "The way back in. The account becomes the active owner, loses its second factor, and gets a password link for a day. A former owner becomes a member. The owner's own token is not enough for this. Its own errors: PERMISSION_DENIED, CERTIFICATE_REFUSED, ACCOUNT_NOT_FOUND.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/MakeOwnerRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/MakeOwnerResponse"
         }
        }
       }
@@ -3868,6 +4896,14 @@ export const OPENAPI: object = {
      "bot": {
       "type": "boolean",
       "description": "A program uses it; see CreateBot. Absent for a person."
+     },
+     "admin": {
+      "type": "boolean",
+      "description": "It administers the instance; see SetAccountRole. Absent for others, and for the owner."
+     },
+     "guest": {
+      "type": "boolean",
+      "description": "It sees only its own rooms, and the people in them. Absent for others."
      }
     }
    },
@@ -4729,6 +5765,13 @@ export const OPENAPI: object = {
      },
      "request_id": {
       "type": "string"
+     },
+     "guest": {
+      "type": "boolean"
+     },
+     "email": {
+      "type": "string",
+      "description": "The address of a new account. Whoever has it at the sign-on provider can take the account."
      }
     }
    },
@@ -4807,6 +5850,130 @@ export const OPENAPI: object = {
       "$ref": "#/components/schemas/Account",
       "description": "The new owner."
      },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "SetAccountRoleRequest": {
+    "type": "object",
+    "description": "Makes somebody an admin, a member or a guest. The owner's role changes only with TransferOwnership.",
+    "properties": {
+     "username": {
+      "type": "string"
+     },
+     "role": {
+      "$ref": "#/components/schemas/AccountRole"
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "AccountRole": {
+    "type": "string",
+    "enum": [
+     "ACCOUNT_ROLE_UNSPECIFIED",
+     "ACCOUNT_ROLE_GUEST",
+     "ACCOUNT_ROLE_MEMBER",
+     "ACCOUNT_ROLE_ADMIN",
+     "ACCOUNT_ROLE_OWNER"
+    ],
+    "description": "What an account may do in the instance. Its role in a room is another thing."
+   },
+   "SetAccountRoleResponse": {
+    "type": "object",
+    "properties": {
+     "account": {
+      "$ref": "#/components/schemas/Account"
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "RenameAccountRequest": {
+    "type": "object",
+    "description": "Changes somebody's names. Their sign-ins go on, and the old username is free at once.",
+    "properties": {
+     "username": {
+      "type": "string"
+     },
+     "new_username": {
+      "type": "string",
+      "description": "Empty = as it is."
+     },
+     "display_name": {
+      "type": "string",
+      "description": "Empty = as it is."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "RenameAccountResponse": {
+    "type": "object",
+    "properties": {
+     "account": {
+      "$ref": "#/components/schemas/Account"
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "RemoveAccountRequest": {
+    "type": "object",
+    "description": "Deletes somebody else's account, as DeleteAccount would.",
+    "properties": {
+     "username": {
+      "type": "string"
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "RemoveAccountResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ResetAccessRequest": {
+    "type": "object",
+    "description": "Ends all of somebody's sign-ins.",
+    "properties": {
+     "username": {
+      "type": "string"
+     },
+     "second_factor": {
+      "type": "boolean",
+      "description": "Also removes their second factor."
+     },
+     "provider": {
+      "type": "boolean",
+      "description": "Also disconnects them from the sign-on provider."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "ResetAccessResponse": {
+    "type": "object",
+    "properties": {
      "revision": {
       "type": "integer",
       "minimum": 0,
@@ -4996,6 +6163,118 @@ export const OPENAPI: object = {
       "type": "integer",
       "minimum": 0,
       "maximum": 9007199254740991
+     }
+    }
+   },
+   "ListAuditRequest": {
+    "type": "object",
+    "description": "Reads the audit log, newest first. A page of a search may be short or empty, and still have a successor.",
+    "properties": {
+     "text": {
+      "type": "string",
+      "description": "Words that must all occur in an entry."
+     },
+     "since_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "0 = from the beginning."
+     },
+     "page_size": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295
+     },
+     "page_token": {
+      "type": "string"
+     },
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ListAuditResponse": {
+    "type": "object",
+    "properties": {
+     "entries": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/AuditEntry"
+      }
+     },
+     "next_page_token": {
+      "type": "string"
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "AuditEntry": {
+    "type": "object",
+    "description": "Who did what to whom, when, and from where. Names are the present ones.",
+    "properties": {
+     "id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "Later entries have higher ones."
+     },
+     "at_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "action": {
+      "type": "string",
+      "description": "Such as `account.deactivate`."
+     },
+     "actor_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "0 = no account."
+     },
+     "actor": {
+      "type": "string",
+      "description": "A username, or else \"(directory)\", \"(provider)\", an operator in brackets, or empty."
+     },
+     "account_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "Whom it concerns; 0 = nobody."
+     },
+     "account": {
+      "type": "string"
+     },
+     "room_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "room": {
+      "type": "string",
+      "description": "Empty unless it is public."
+     },
+     "detail": {
+      "type": "string"
+     },
+     "remote": {
+      "type": "string",
+      "description": "The caller's network address."
      }
     }
    },
@@ -5523,21 +6802,10 @@ export const OPENAPI: object = {
      }
     }
    },
-   "FindMessageAtRequest": {
+   "GetOwnPersonRequest": {
     "type": "object",
-    "description": "Finds the first message that a room shows at or after a time, or else its last one. Replies in threads don't count, nor do messages that are hidden from the caller. The one found may be deleted.",
+    "description": "Reads the caller's address and ways of signing in.",
     "properties": {
-     "room_id": {
-      "type": "integer",
-      "minimum": 0,
-      "maximum": 9007199254740991
-     },
-     "at_ms": {
-      "type": "integer",
-      "minimum": 0,
-      "maximum": 9007199254740991,
-      "description": "Milliseconds since the Unix epoch."
-     },
      "consistency": {
       "$ref": "#/components/schemas/Consistency"
      },
@@ -5548,14 +6816,11 @@ export const OPENAPI: object = {
      }
     }
    },
-   "FindMessageAtResponse": {
+   "GetOwnPersonResponse": {
     "type": "object",
     "properties": {
-     "seq": {
-      "type": "integer",
-      "minimum": 0,
-      "maximum": 9007199254740991,
-      "description": "0 = the caller sees no message there."
+     "person": {
+      "$ref": "#/components/schemas/Person"
      },
      "revision": {
       "type": "integer",
@@ -5569,26 +6834,155 @@ export const OPENAPI: object = {
      }
     }
    },
-   "OpenDirectRequest": {
+   "Person": {
     "type": "object",
-    "description": "Finds or creates the direct room of two accounts. For older clients, \"ann,ben\" is a group.",
+    "description": "An account, with what only it and the admins may know.",
     "properties": {
-     "username": {
-      "type": "string",
-      "description": "The other account. The caller's own name opens a room for notes to themselves."
+     "account": {
+      "$ref": "#/components/schemas/Account"
      },
-     "request_id": {
-      "type": "string"
+     "email": {
+      "type": "string",
+      "description": "Empty = none."
+     },
+     "unconfirmed_email": {
+      "type": "string",
+      "description": "An address that waits for a click on its link."
+     },
+     "digest": {
+      "type": "boolean",
+      "description": "It gets mail about what it has missed."
+     },
+     "mail_problem": {
+      "type": "string",
+      "description": "Why the last mail to it has not gone out."
+     },
+     "has_password": {
+      "type": "boolean"
+     },
+     "has_second_factor": {
+      "type": "boolean"
+     },
+     "recovery_codes": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295,
+      "description": "How many are left."
+     },
+     "linked": {
+      "type": "boolean",
+      "description": "It signs in through the provider."
+     },
+     "provisioned": {
+      "type": "boolean",
+      "description": "A directory manages it through SCIM."
      }
     }
    },
-   "OpenDirectResponse": {
+   "ListPeopleRequest": {
+    "type": "object",
+    "description": "Lists the accounts of people, by username.",
+    "properties": {
+     "text": {
+      "type": "string",
+      "description": "A part of a name or an address; empty = anybody."
+     },
+     "role": {
+      "$ref": "#/components/schemas/AccountRole",
+      "description": "Unspecified = any."
+     },
+     "deactivated": {
+      "type": "boolean",
+      "description": "Only deactivated ones."
+     },
+     "page_size": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295,
+      "description": "As for ListAccounts."
+     },
+     "page_token": {
+      "type": "string"
+     },
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ListPeopleResponse": {
     "type": "object",
     "properties": {
-     "room": {
-      "$ref": "#/components/schemas/Room"
+     "people": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/Person"
+      }
+     },
+     "next_page_token": {
+      "type": "string"
      },
      "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ListPublicRoomsRequest": {
+    "type": "object",
+    "description": "Lists all public rooms by name, also the archived ones and the caller's own.",
+    "properties": {
+     "text": {
+      "type": "string",
+      "description": "A part of the name."
+     },
+     "page_size": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295,
+      "description": "As for ListRooms."
+     },
+     "page_token": {
+      "type": "string"
+     },
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ListPublicRoomsResponse": {
+    "type": "object",
+    "properties": {
+     "rooms": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/Room"
+      }
+     },
+     "next_page_token": {
+      "type": "string"
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
       "type": "integer",
       "minimum": 0,
       "maximum": 9007199254740991
@@ -5717,6 +7111,18 @@ export const OPENAPI: object = {
      "members_pin": {
       "type": "boolean",
       "description": "Every member may pin messages; see SetPinning. Absent if only admins and owners may."
+     },
+     "archived": {
+      "type": "boolean",
+      "description": "Nobody can write in it or join it; see SetRoomRules. Absent otherwise, like the next two."
+     },
+     "announcements": {
+      "type": "boolean",
+      "description": "Only admins and bots begin topics. Others reply in threads, and react."
+     },
+     "is_default": {
+      "type": "boolean",
+      "description": "New accounts join it."
      }
     }
    },
@@ -5806,6 +7212,254 @@ export const OPENAPI: object = {
       "minimum": 0,
       "maximum": 9007199254740991,
       "description": "When it was replaced, in milliseconds since the Unix epoch."
+     }
+    }
+   },
+   "GetOverviewRequest": {
+    "type": "object",
+    "description": "Says how the instance is doing.",
+    "properties": {
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "GetOverviewResponse": {
+    "type": "object",
+    "properties": {
+     "people": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295,
+      "description": "Active ones, among them the guests."
+     },
+     "guests": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295
+     },
+     "deactivated": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295
+     },
+     "file_bytes": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "file_bytes_max": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "servers": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295
+     },
+     "servers_up": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295
+     },
+     "backup": {
+      "$ref": "#/components/schemas/BackupReport",
+      "description": "Absent if no backups are scheduled."
+     },
+     "mails_failing": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295
+     },
+     "scim": {
+      "type": "boolean",
+      "description": "There is a token for SCIM."
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "BackupReport": {
+    "type": "object",
+    "description": "A member's scheduled backup status.",
+    "properties": {
+     "interval_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "last_at_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "The cluster's last backup that it knows of, in milliseconds since the Unix epoch; 0 = none."
+     },
+     "ready": {
+      "type": "boolean",
+      "description": "It can take the next backup."
+     },
+     "running": {
+      "type": "boolean"
+     },
+     "failures": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295,
+      "description": "Its failed attempts at the backup now due."
+     },
+     "problem": {
+      "type": "string",
+      "description": "What went wrong, and what to do; empty = nothing."
+     }
+    }
+   },
+   "FindMessageAtRequest": {
+    "type": "object",
+    "description": "Finds the first message that a room shows at or after a time, or else its last one. Replies in threads don't count, nor do messages that are hidden from the caller. The one found may be deleted.",
+    "properties": {
+     "room_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "at_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "Milliseconds since the Unix epoch."
+     },
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "FindMessageAtResponse": {
+    "type": "object",
+    "properties": {
+     "seq": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "0 = the caller sees no message there."
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "SignInDeviceRequest": {
+    "type": "object",
+    "description": "Gives the code to show. Ask again every two seconds, until the answer has a token.",
+    "properties": {
+     "secret": {
+      "type": "string",
+      "description": "Picked by the client, as for an invite."
+     },
+     "device": {
+      "type": "string"
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "SignInDeviceResponse": {
+    "type": "object",
+    "properties": {
+     "code": {
+      "type": "string",
+      "description": "To be typed at `/device` of the page."
+     },
+     "account": {
+      "$ref": "#/components/schemas/Account"
+     },
+     "token": {
+      "type": "string",
+      "description": "Empty until the code is confirmed."
+     },
+     "token_expires_at_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ConfirmDeviceRequest": {
+    "type": "object",
+    "description": "Lets the device that shows this code sign in as the caller, within two minutes.",
+    "properties": {
+     "code": {
+      "type": "string"
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "ConfirmDeviceResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "OpenDirectRequest": {
+    "type": "object",
+    "description": "Finds or creates the direct room of two accounts. For older clients, \"ann,ben\" is a group.",
+    "properties": {
+     "username": {
+      "type": "string",
+      "description": "The other account. The caller's own name opens a room for notes to themselves."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "OpenDirectResponse": {
+    "type": "object",
+    "properties": {
+     "room": {
+      "$ref": "#/components/schemas/Room"
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
      }
     }
    },
@@ -6506,6 +8160,147 @@ export const OPENAPI: object = {
      }
     }
    },
+   "SetOwnEmailRequest": {
+    "type": "object",
+    "description": "Mails a link to an address. Once that is opened, the address is the caller's.",
+    "properties": {
+     "email": {
+      "type": "string",
+      "description": "Empty removes the address at once."
+     },
+     "password": {
+      "type": "string"
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "SetOwnEmailResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "SetEmailRequest": {
+    "type": "object",
+    "description": "Sets somebody's address. Whoever has it can then take the account, so only the owner can do this for an account that is in use.",
+    "properties": {
+     "username": {
+      "type": "string"
+     },
+     "email": {
+      "type": "string",
+      "description": "Empty removes it."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "SetEmailResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "SetDigestRequest": {
+    "type": "object",
+    "description": "Turns the mail about missed mentions and direct messages on or off.",
+    "properties": {
+     "enabled": {
+      "type": "boolean"
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "SetDigestResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "MailLinkRequest": {
+    "type": "object",
+    "description": "Mails somebody their invitation or, if their account is in use, a link that sets their password.",
+    "properties": {
+     "username": {
+      "type": "string"
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "MailLinkResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ForgotPasswordRequest": {
+    "type": "object",
+    "description": "Mails a link that sets the password. The answer is the same whether or not there is such an account.",
+    "properties": {
+     "name": {
+      "type": "string",
+      "description": "A username or an address."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "ForgotPasswordResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "TestMailRequest": {
+    "type": "object",
+    "description": "Sends a mail from the asked node, and waits for the mail server.",
+    "properties": {
+     "email": {
+      "type": "string"
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "TestMailResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
    "JoinRoomRequest": {
     "type": "object",
     "description": "Joins a public room, or an invite's room.",
@@ -6794,6 +8589,13 @@ export const OPENAPI: object = {
       "type": "integer",
       "minimum": 0,
       "maximum": 9007199254740991
+     },
+     "user_groups": {
+      "type": "array",
+      "items": {
+       "type": "string"
+      },
+      "description": "The names of the user groups that fit."
      }
     }
    },
@@ -7816,6 +9618,29 @@ export const OPENAPI: object = {
      }
     }
    },
+   "SetScimTokenRequest": {
+    "type": "object",
+    "description": "Replaces the directory's token.",
+    "properties": {
+     "secret": {
+      "type": "string",
+      "description": "The token, picked by the client as for an invite. Empty turns SCIM off."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "SetScimTokenResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
    "GetPushRequest": {
     "type": "object",
     "description": "Returns whether Web Push is available, and how the calling sign-in uses it.",
@@ -8099,6 +9924,9 @@ export const OPENAPI: object = {
      "invite_secret": {
       "type": "string",
       "description": "The secret of an invite to look up; empty = none."
+     },
+     "with_entrance": {
+      "type": "boolean"
      }
     }
    },
@@ -8126,6 +9954,10 @@ export const OPENAPI: object = {
      "invite": {
       "$ref": "#/components/schemas/Invite",
       "description": "The requested invite, without its creator's status and last-seen time. Absent if invalid."
+     },
+     "entrance": {
+      "$ref": "#/components/schemas/Entrance",
+      "description": "Only if the request asks for it."
      }
     }
    },
@@ -8138,6 +9970,35 @@ export const OPENAPI: object = {
      "REGISTRATION_MODE_CLOSED"
     ],
     "description": "Who can sign up."
+   },
+   "Entrance": {
+    "type": "object",
+    "description": "What the sign-in page shows to anybody.",
+    "properties": {
+     "team_name": {
+      "type": "string"
+     },
+     "logo_version": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "empty": {
+      "type": "boolean",
+      "description": "The instance has no owner yet."
+     },
+     "provider": {
+      "type": "string",
+      "description": "The name of the sign-on provider; empty = none."
+     },
+     "passwords_off": {
+      "type": "boolean"
+     },
+     "mail": {
+      "type": "boolean",
+      "description": "The node can send mail."
+     }
+    }
    },
    "SetRegistrationRequest": {
     "type": "object",
@@ -8263,6 +10124,43 @@ export const OPENAPI: object = {
      "ROOM_EVENT_KIND_TOPIC"
     ],
     "description": "What a RoomEvent tells of."
+   },
+   "SetRoomRulesRequest": {
+    "type": "object",
+    "description": "Changes a room's rules. Absent fields stay as they are.",
+    "properties": {
+     "room_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "archived": {
+      "type": "boolean"
+     },
+     "announcements": {
+      "type": "boolean"
+     },
+     "is_default": {
+      "type": "boolean",
+      "description": "Only for public rooms, and only by an admin of the instance."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "SetRoomRulesResponse": {
+    "type": "object",
+    "properties": {
+     "room": {
+      "$ref": "#/components/schemas/Room"
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
    },
    "CreateRoomRequest": {
     "type": "object",
@@ -8684,6 +10582,73 @@ export const OPENAPI: object = {
      }
     }
    },
+   "AddSecondFactorRequest": {
+    "type": "object",
+    "description": "Gives an account its second factor. It takes the password instead of a token, since a sign-in may need the factor first.",
+    "properties": {
+     "username": {
+      "type": "string"
+     },
+     "password": {
+      "type": "string"
+     },
+     "secret": {
+      "type": "string",
+      "description": "32 random characters of base32, picked by the client."
+     },
+     "code": {
+      "type": "string",
+      "description": "What the app shows now."
+     },
+     "recovery_codes": {
+      "type": "array",
+      "items": {
+       "type": "string"
+      },
+      "description": "Up to 10, each 16 random characters of base32. Each works once."
+     },
+     "before_login": {
+      "type": "boolean",
+      "description": "The code stays valid for the Login that follows."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "AddSecondFactorResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "RemoveSecondFactorRequest": {
+    "type": "object",
+    "description": "Removes the caller's second factor.",
+    "properties": {
+     "code": {
+      "type": "string",
+      "description": "From the app, or a recovery code."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "RemoveSecondFactorResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
    "UpdateSidebarRequest": {
     "type": "object",
     "description": "Folds or unfolds sections of the caller's list of rooms, or hides its quiet rooms. Unset fields don't change.",
@@ -8862,6 +10827,10 @@ export const OPENAPI: object = {
      "device": {
       "type": "string",
       "description": "Shown in the list of sign-ins (\"terminal on host x\")."
+     },
+     "code": {
+      "type": "string",
+      "description": "From the authenticator app, or a recovery code. Ask for it after CODE_REQUIRED."
      }
     }
    },
@@ -9019,6 +10988,12 @@ export const OPENAPI: object = {
      "current": {
       "type": "boolean",
       "description": "It is the calling sign-in."
+     },
+     "used_at_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "Its last use, to within a day. Absent if that was on its first day."
      }
     }
    },
@@ -9038,6 +11013,118 @@ export const OPENAPI: object = {
     }
    },
    "RevokeSessionResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "BeginSignOnRequest": {
+    "type": "object",
+    "description": "Gives the address at which a browser signs in at the provider.",
+    "properties": {
+     "secret": {
+      "type": "string",
+      "description": "Picked by the client, as for an invite. It keeps it until the browser is back."
+     },
+     "origin": {
+      "type": "string",
+      "description": "Of the page. The provider sends the browser to `/sign-on` there."
+     },
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "BeginSignOnResponse": {
+    "type": "object",
+    "properties": {
+     "url": {
+      "type": "string"
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "FinishSignOnRequest": {
+    "type": "object",
+    "description": "Opens a sign-in, and creates the account if it is the first.",
+    "properties": {
+     "secret": {
+      "type": "string",
+      "description": "As in BeginSignOn."
+     },
+     "url": {
+      "type": "string",
+      "description": "Where the provider has sent the browser, with the query."
+     },
+     "device": {
+      "type": "string"
+     },
+     "new_account": {
+      "type": "boolean",
+      "description": "After USERNAME_TAKEN: that account is somebody else's, so add a number to the name."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "FinishSignOnResponse": {
+    "type": "object",
+    "properties": {
+     "account": {
+      "$ref": "#/components/schemas/Account"
+     },
+     "token": {
+      "type": "string"
+     },
+     "token_expires_at_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "LinkProviderRequest": {
+    "type": "object",
+    "description": "Takes the place of FinishSignOn, and connects the caller's account to who they are at the provider.",
+    "properties": {
+     "secret": {
+      "type": "string",
+      "description": "As in BeginSignOn."
+     },
+     "url": {
+      "type": "string",
+      "description": "Where the provider has sent the browser, with the query."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "LinkProviderResponse": {
     "type": "object",
     "properties": {
      "revision": {
@@ -9076,6 +11163,125 @@ export const OPENAPI: object = {
      "account": {
       "$ref": "#/components/schemas/Account"
      },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "GetTeamRequest": {
+    "type": "object",
+    "description": "Reads the team's settings.",
+    "properties": {
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "GetTeamResponse": {
+    "type": "object",
+    "properties": {
+     "team": {
+      "$ref": "#/components/schemas/Team"
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "Team": {
+    "type": "object",
+    "description": "The team's settings.",
+    "properties": {
+     "name": {
+      "type": "string",
+      "description": "Empty = it has none yet."
+     },
+     "logo_version": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "The logo is at `/logo/VERSION` of the HTTP port; 0 = none."
+     },
+     "meeting_url": {
+      "type": "string",
+      "description": "What the call button opens. `{id}` stands for a new random name. Empty = no button."
+     },
+     "passwords_off": {
+      "type": "boolean",
+      "description": "Only admins sign in with a password, and they need a second factor."
+     },
+     "factor_rule": {
+      "$ref": "#/components/schemas/FactorRule"
+     },
+     "audit_days": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295,
+      "description": "How long the audit log keeps an entry."
+     }
+    }
+   },
+   "FactorRule": {
+    "type": "string",
+    "enum": [
+     "FACTOR_RULE_UNSPECIFIED",
+     "FACTOR_RULE_NOBODY",
+     "FACTOR_RULE_ADMINS",
+     "FACTOR_RULE_EVERYBODY"
+    ],
+    "description": "Who needs a second factor to sign in with a password."
+   },
+   "UpdateTeamRequest": {
+    "type": "object",
+    "description": "Changes the team's settings. Absent fields stay as they are.",
+    "properties": {
+     "name": {
+      "type": "string"
+     },
+     "logo": {
+      "type": "string",
+      "contentEncoding": "base64",
+      "description": "As for SetAvatar. Empty removes it."
+     },
+     "meeting_url": {
+      "type": "string"
+     },
+     "passwords_off": {
+      "type": "boolean",
+      "description": "It needs a sign-on provider."
+     },
+     "factor_rule": {
+      "$ref": "#/components/schemas/FactorRule",
+      "description": "The sign-ins of those who then lack a second factor end within a day."
+     },
+     "audit_days": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295,
+      "description": "Only the owner can change it."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "UpdateTeamResponse": {
+    "type": "object",
+    "properties": {
      "revision": {
       "type": "integer",
       "minimum": 0,
@@ -9318,6 +11524,212 @@ export const OPENAPI: object = {
       "minimum": 0,
       "maximum": 9007199254740991,
       "description": "How many of those mention the account."
+     }
+    }
+   },
+   "SaveUserGroupRequest": {
+    "type": "object",
+    "description": "Creates or changes a user group. Absent fields stay as they are.",
+    "properties": {
+     "group_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "0 creates one."
+     },
+     "name": {
+      "type": "string"
+     },
+     "claim": {
+      "type": "string"
+     },
+     "rooms": {
+      "$ref": "#/components/schemas/RoomIds"
+     },
+     "add": {
+      "type": "array",
+      "items": {
+       "type": "string"
+      },
+      "description": "Usernames."
+     },
+     "remove": {
+      "type": "array",
+      "items": {
+       "type": "string"
+      }
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "RoomIds": {
+    "type": "object",
+    "description": "A list that can be told from an absent one.",
+    "properties": {
+     "ids": {
+      "type": "array",
+      "items": {
+       "type": "integer",
+       "minimum": 0,
+       "maximum": 9007199254740991
+      }
+     }
+    }
+   },
+   "SaveUserGroupResponse": {
+    "type": "object",
+    "properties": {
+     "group_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "DeleteUserGroupRequest": {
+    "type": "object",
+    "description": "Deletes a user group. Its people stay in their rooms.",
+    "properties": {
+     "group_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "DeleteUserGroupResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ListUserGroupsRequest": {
+    "type": "object",
+    "description": "Lists all user groups, by name.",
+    "properties": {
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ListUserGroupsResponse": {
+    "type": "object",
+    "properties": {
+     "groups": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/UserGroup"
+      }
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "UserGroup": {
+    "type": "object",
+    "description": "A user group.",
+    "properties": {
+     "id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "name": {
+      "type": "string",
+      "description": "Spelled like a username, and different from all of them."
+     },
+     "member_count": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295
+     },
+     "rooms": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/Room"
+      },
+      "description": "Whoever is added to the group joins these public rooms."
+     },
+     "claim": {
+      "type": "string",
+      "description": "Those who sign on with this value among their groups are its members; empty = none."
+     },
+     "provisioned": {
+      "type": "boolean",
+      "description": "A directory manages it through SCIM."
+     }
+    }
+   },
+   "ListUserGroupMembersRequest": {
+    "type": "object",
+    "description": "Lists the people of a user group.",
+    "properties": {
+     "group_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "page_token": {
+      "type": "string"
+     },
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ListUserGroupMembersResponse": {
+    "type": "object",
+    "properties": {
+     "accounts": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/Account"
+      }
+     },
+     "next_page_token": {
+      "type": "string"
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
      }
     }
    },
@@ -9591,40 +12003,6 @@ export const OPENAPI: object = {
      }
     }
    },
-   "BackupReport": {
-    "type": "object",
-    "description": "A member's scheduled backup status.",
-    "properties": {
-     "interval_ms": {
-      "type": "integer",
-      "minimum": 0,
-      "maximum": 9007199254740991
-     },
-     "last_at_ms": {
-      "type": "integer",
-      "minimum": 0,
-      "maximum": 9007199254740991,
-      "description": "The cluster's last backup that it knows of, in milliseconds since the Unix epoch; 0 = none."
-     },
-     "ready": {
-      "type": "boolean",
-      "description": "It can take the next backup."
-     },
-     "running": {
-      "type": "boolean"
-     },
-     "failures": {
-      "type": "integer",
-      "minimum": 0,
-      "maximum": 4294967295,
-      "description": "Its failed attempts at the backup now due."
-     },
-     "problem": {
-      "type": "string",
-      "description": "What went wrong, and what to do; empty = nothing."
-     }
-    }
-   },
    "Setting": {
     "type": "object",
     "description": "A setting that should be the same on all servers.",
@@ -9788,6 +12166,32 @@ export const OPENAPI: object = {
     "type": "object",
     "properties": {}
    },
+   "MakeOwnerRequest": {
+    "type": "object",
+    "description": "The way back in. The account becomes the active owner, loses its second factor, and gets a password link for a day. A former owner becomes a member. The owner's own token is not enough for this.",
+    "properties": {
+     "username": {
+      "type": "string"
+     },
+     "secret": {
+      "type": "string",
+      "description": "Of the link. The client picks it, as for an invite."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "MakeOwnerResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
    "TransferLeadershipRequest": {
     "type": "object",
     "description": "Makes another voter the leader.",
@@ -9883,6 +12287,10 @@ export const OPENAPI: object = {
      "activity_read": {
       "$ref": "#/components/schemas/ActivityRead",
       "description": "The subscriber called MarkActivityRead from one of their devices."
+     },
+     "team": {
+      "$ref": "#/components/schemas/Team",
+      "description": "An admin changed the team's settings."
      }
     }
    },

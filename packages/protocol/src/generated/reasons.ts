@@ -103,6 +103,10 @@ export const REASONS = {
   LATER_NOT_FOUND: 5,
   /** The scheduled message can't be sent now. `named` is the reason with which Send would fail. */
   NOT_SENT: 9,
+  /** Another account has this address. */
+  EMAIL_TAKEN: 6,
+  /** The mail can't be sent. The message says why. */
+  MAIL_FAILED: 9,
   /** The caller, or the account that `named` names, is not a member of the room. */
   NOT_A_MEMBER: 7,
   /** The account is already a member of the room. */
@@ -141,14 +145,26 @@ export const REASONS = {
   INVITE_REQUIRED: 7,
   /** Another public room has this name. */
   ROOM_NAME_TAKEN: 6,
+  /** The account has a second factor, and the request has no code. */
+  CODE_REQUIRED: 9,
+  /** The code is wrong or used, or there were too many wrong ones. */
+  WRONG_CODE: 7,
+  /** The account must add a second factor before it can sign in. */
+  SECOND_FACTOR_REQUIRED: 9,
   /** The username or the password is wrong. */
   WRONG_CREDENTIALS: 16,
   /** The caller has no such sign-in. */
   SESSION_NOT_FOUND: 5,
+  /** The provider is away or has refused, or its answer lets nobody in. The message says what to do. */
+  SIGN_ON_FAILED: 9,
+  /** There is no such user group. */
+  GROUP_NOT_FOUND: 5,
 } as const;
 
 /** What an error is about. Stable, like the reasons. */
 export const SUBJECTS = [
+  /** The caller is a guest. */
+  "guest",
   /** A picture's type or size. `limit` is in bytes. */
   "avatar",
   /** A picture's longer side. `limit` is in pixels. */
@@ -225,6 +241,10 @@ export const SUBJECTS = [
   "emoji",
   /** The reactions to one message. `limit` is their number. */
   "reactions",
+  /** The room is archived. */
+  "archived",
+  /** The room is for announcements. */
+  "announcements",
   /** What was said in a room before the caller joined. */
   "history",
   /** The caller's saved messages. `limit` is their number. */
@@ -255,4 +275,6 @@ export const SUBJECTS = [
   "status",
   /** How long a status lasts. `limit` is in milliseconds. */
   "status_end",
+  /** Passwords are turned off. */
+  "passwords_off",
 ] as const;

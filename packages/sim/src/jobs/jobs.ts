@@ -13,7 +13,9 @@ import { Pushes } from "../checkers/pushes.ts";
 import { ONCE_A_PERIOD } from "../checkers/schedule.ts";
 import type { Coverage } from "../coverage.ts";
 import type { Report } from "../observer.ts";
+import { Company } from "../workload/activities/person.ts";
 import { BotKeeper } from "../workload/bot-keeper.ts";
+import { actAsDeputy } from "../workload/deputy.ts";
 import { Planner } from "../workload/planner.ts";
 import { Sleepers } from "../workload/sleepers.ts";
 import type { Visitor } from "../workload/visitor.ts";
@@ -80,7 +82,13 @@ export class Jobs {
     this.#later = new Later(report, coverage);
     this.#appEvents = new AppEvents(report, coverage);
     this.#app = new App(random.branch("app"), this.#appEvents);
-    audience.add(this.#pushes, this.#relay, this.#later, this.#appEvents);
+    audience.add(
+      this.#pushes,
+      this.#relay,
+      this.#later,
+      this.#appEvents,
+      new Company(report, coverage),
+    );
   }
 
   /** The list of jobs for a server's next process. */
@@ -121,6 +129,14 @@ export class Jobs {
       },
     });
     visitor.process.deliver(() => void keeper.start());
+    const { ownerToken } = this.#parts;
+    const deputy = {
+      visitor,
+      ownerToken,
+      gapUsMean: gapUsMean / PLANS_PER_VISIT,
+      random: random.branch("deputy"),
+    };
+    visitor.process.deliver(() => void actAsDeputy({ ...deputy, dateMs: () => this.#dateMs() }));
   }
 
   /** Nobody causes new tasks, but the receivers are still unwell. */

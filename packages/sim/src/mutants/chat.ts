@@ -180,6 +180,19 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     seedsMax: 4,
   },
   {
+    name: "code-works-again",
+    what: "a second factor's code is not marked as used",
+    edits: [
+      {
+        file: "packages/chat/src/features/factor-checks.ts",
+        search: "{ ...spent, wrongCodes",
+        replacement: "{ wrongCodes",
+      },
+    ],
+    caughtBy: ["admins, codes and the audit log"],
+    seedsMax: 16,
+  },
+  {
     name: "cap-moves-along",
     what: "each renewal of a sign-in moves its cap too, so that it never ends",
     edits: [

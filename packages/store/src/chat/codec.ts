@@ -110,6 +110,7 @@ function unpackOutcome(reader: ByteReader): Outcome {
 
 function packDelivery({ audience: to, event }: Delivery): void {
   writer.u8(AUDIENCE[to.kind]);
+  if (to.kind === "everyone") writer.u53(to.aboutId ?? 0);
   if (to.kind === "room") writer.u53(to.roomId).u53(to.exceptAccountId).u53(to.ofSeq);
   if (to.kind === "account") writer.u53(to.roomId).u53(to.accountId);
   writer.bytes(event);
@@ -121,7 +122,10 @@ function unpackDelivery(reader: ByteReader): Delivery {
 
 function unpackAudience(reader: ByteReader): Audience {
   const kind = reader.u8();
-  if (kind === AUDIENCE.everyone) return EVERYONE;
+  if (kind === AUDIENCE.everyone) {
+    const aboutId = reader.u53();
+    return aboutId === 0 ? EVERYONE : { kind: "everyone", aboutId };
+  }
   const roomId = reader.u53();
   if (kind === AUDIENCE.account) return { kind: "account", accountId: reader.u53(), roomId };
   return { kind: "room", roomId, exceptAccountId: reader.u53(), ofSeq: reader.u53() };

@@ -1,5 +1,6 @@
 // `parley accounts import`. What it runs is loaded on demand.
 
+import { UsageError } from "@parley/platform/usage-error";
 import { LIMITS } from "@parley/protocol";
 import { givenPath } from "@parley/server/config/paths";
 import { InvalidArgumentError } from "commander";
@@ -36,6 +37,7 @@ export const IMPORT_INPUTS = {
     `also import rows marked as ${MARKS.join(", ")}, or all`,
     marksIn,
   ),
+  mail: flag("--mail", "store the addresses, and mail people their links"),
   renew: flag("--renew", "create new links for people who haven't set a password yet"),
   dryRun: flag("--dry-run", "preview the import without changing anything"),
 };
@@ -43,5 +45,9 @@ export const IMPORT_INPUTS = {
 export const importCommand = unconnected({
   help: "create accounts from a CSV file, and print a link for each person",
   takes: IMPORT_INPUTS,
+  check({ mail, links }) {
+    if (mail && links === "invite")
+      throw new UsageError("--mail sends each person a link of their own. Leave out --links.");
+  },
   run: async (flags) => (await import("./people-import.ts")).importPeople(flags),
 });

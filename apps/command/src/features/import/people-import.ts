@@ -14,14 +14,16 @@ import {
   RegistrationMode,
 } from "@parley/protocol";
 import { type Connected, onRefusal } from "../../connect/connection.ts";
+import { linkOf } from "../../connect/links.ts";
 import type { CommonFlags } from "../../connect/options.ts";
+import { checkSendsMail } from "../../connect/registration.ts";
 import { withAccount } from "../../connect/sign-in.ts";
 import { UNIT_MS } from "../../framework/arguments.ts";
 import type { Values } from "../../framework/entry.ts";
 import { loadJson } from "../../text/json.ts";
 import { printLines } from "../../text/lines.ts";
 import { readUpTo } from "../file-transfer.ts";
-import { linkOf, makeInvite } from "../invites.ts";
+import { makeInvite } from "../invites.ts";
 import type { IMPORT_INPUTS } from "./command.ts";
 import { withEarlierAccounts } from "./earlier-accounts.ts";
 import { type PeopleFile, readPeople } from "./people-file.ts";
@@ -31,7 +33,7 @@ import { csvLine } from "./spreadsheet.ts";
 type ImportFlags = CommonFlags & Values<typeof IMPORT_INPUTS>;
 
 interface Result extends Person {
-  readonly status: "read" | "invited" | ReturnType<typeof statusOf>;
+  readonly status: "read" | "invited" | "mailed" | ReturnType<typeof statusOf>;
   readonly link?: string;
   readonly expires?: string;
 }
@@ -119,8 +121,9 @@ function openOutput(
 async function* create(
   connected: Connected,
   file: PeopleFile,
-  { days, renew }: ImportFlags,
+  { days, renew, mail }: ImportFlags,
 ): AsyncGenerator<Result> {
+  if (mail) await checkSendsMail(connected);
   for (const person of file.people) {
     const { line, username, name: displayName } = person;
     const secret = newSecret();
@@ -141,10 +144,31 @@ async function* create(
       }
       file.skipped.push({ line, message });
     }
+    const isMailed = mail && reply.expiresAtMs > 0 && (await mailTo(connected, file, person));
     const link =
       reply.expiresAtMs > 0 && linkTo(connected, passwordPath(secret), reply.expiresAtMs);
-    yield { ...person, status: statusOf(reply), ...link };
+    yield isMailed
+      ? { ...person, status: "mailed" }
+      : { ...person, status: statusOf(reply), ...link };
   }
+}
+
+/** If that can't be done, the link is printed as usual. */
+async function mailTo(
+  { call }: Connected,
+  file: PeopleFile,
+  { line, username, email }: Person,
+): Promise<boolean> {
+  if (email === "") return false;
+  const saved = await call("setEmail", { username, email })
+    .catch(expected("EMAIL_TAKEN"))
+    .catch(expected("INVALID_ARGUMENT"));
+  if (saved instanceof ParleyError) {
+    file.problems.push({ line, message: `${saved.message} Send ${username} the link yourself.` });
+    return false;
+  }
+  await call("mailLink", { username });
+  return true;
 }
 
 function statusOf(reply: CreateAccountResponse) {

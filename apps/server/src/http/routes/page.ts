@@ -15,7 +15,7 @@ export const page: Route<PageParts> = {
   method: "GET",
   path: "/*",
   summary:
-    "The page at `/`, `/join`, `/password`, `/r/ROOM` and `/r/ROOM/MESSAGE`, at the addresses of " +
+    "The page at `/`, `/join`, `/password`, `/sign-on`, `/r/ROOM` and `/r/ROOM/MESSAGE`, at the addresses of " +
     "its views, such as `/activity`, and its files. " +
     "A `Host` that is no member's gets 421. A witness has no page.",
   answer({ request, response, path }, { webApp, origins }) {

@@ -18,6 +18,7 @@ export const { english, t, rich } = catalogue({
   "composer.editedElsewhere": "This message was edited elsewhere. Saving replaces: {now}",
   "composer.editingKeys": "{enter} to save, {escape} to cancel.",
   "composer.offers": "Suggestions",
+  "composer.group": "Notify this group's people in the room",
   "composer.everyone": "Notify everyone here",
   "composer.everyoneRefused": "Only for admins in a room this large",
   "composer.outsider": "{name} · not in this room",

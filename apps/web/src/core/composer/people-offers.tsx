@@ -32,7 +32,7 @@ export function usePeopleOffers(roomId: number, typed: string | undefined, isCom
       : undefined,
   );
   if (typed === undefined) return [];
-  const { members = [], outsiders = [] } = found ?? {};
+  const { members = [], outsiders = [], userGroups = [] } = found ?? {};
   const byId = new Map(
     [...known, ...members, ...anybody, ...outsiders].map((one) => [one.id, one]),
   );
@@ -51,5 +51,13 @@ export function usePeopleOffers(roomId: number, typed: string | undefined, isCom
   const sign = <Icon name="people" />;
   // Those in the room come before the room itself, and that before outsiders.
   const inside = offers.length - outsiders.length;
-  return offers.toSpliced(inside, 0, ...words.map((word) => ({ word, name: word, sign, hint })));
+  const groups = userGroups
+    .map((name) => `@${name}`)
+    .map((word) => ({ word, name: word, sign, hint: t("composer.group") }));
+  return offers.toSpliced(
+    inside,
+    0,
+    ...groups,
+    ...words.map((word) => ({ word, name: word, sign, hint })),
+  );
 }

@@ -20,7 +20,7 @@ const unescaped = (text: string) =>
   text.startsWith("//") && isCommand(text.slice(1)) ? text.slice(1) : text;
 
 export function useSubmit(writing: Writing, draft: Draft) {
-  const whyNot = useWhyNot(writing.room);
+  const whyNot = useWhyNot(writing.room, writing.threadRootSeq);
   useStore(draft.uploads);
   const { next } = draft.uploads;
   const files = next.flatMap(({ file }) => file ?? []);

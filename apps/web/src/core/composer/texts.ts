@@ -10,6 +10,8 @@ export const { english, t, rich } = catalogue({
   "composer.short": "Message",
   "composer.threadShort": "Reply",
   "composer.answering": "Replying to {author}: {excerpt}",
+  "composer.archived": "This room is archived.",
+  "composer.announcements": "Only admins post here. You can reply in threads.",
   "composer.muted": "{why} Your draft is saved.",
   "composer.deactivated": "{name} is deactivated, and can't get messages.",
   "composer.peerDeleted": "This person deleted their account.",

@@ -1,12 +1,15 @@
 import { othersIn, type Room } from "@parley/client/browser";
-import { serverNowMs, useChat, useMayNotWrite } from "../../ui/chat-context.ts";
-import { mutedText, roomName } from "../../ui/format.ts";
+import { serverNowMs, useAdministers, useChat, useMayNotWrite } from "../../ui/chat-context.ts";
+import { isRoomAdmin, mutedText, roomName } from "../../ui/format.ts";
 import { t } from "./texts.ts";
 
 /** Why the servers would refuse a message here, as a sentence. Empty if they would take it. */
-export function useWhyNot(room: Room): string {
+export function useWhyNot(room: Room, threadRootSeq: number): string {
   const chat = useChat();
+  const mayAnnounce = useAdministers() || isRoomAdmin(room) || threadRootSeq > 0;
   if (useMayNotWrite(room)) return mutedText(room, serverNowMs(chat));
+  if (room.archived) return t("composer.archived");
+  if (room.announcements && !mayAnnounce) return t("composer.announcements");
   const others = othersIn(room);
   if (others.some(({ deleted, deactivated }) => !deleted && !deactivated)) return "";
   if (!others.some(({ deactivated }) => deactivated)) {

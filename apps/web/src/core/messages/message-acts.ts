@@ -1,6 +1,7 @@
 import type { Message } from "@parley/client/browser";
+import { RoomVisibility } from "@parley/client/browser";
 import { useMemo, useState } from "react";
-import { useChat } from "../../ui/chat-context.ts";
+import { useAdministers, useChat } from "../../ui/chat-context.ts";
 import { isRoomAdmin } from "../../ui/format.ts";
 import type { Run } from "../../ui/hooks.ts";
 import type { Writing } from "../composer/writing.ts";
@@ -28,11 +29,12 @@ export function useMessageActs(place: Place, { acts: writing, field }: Writing, 
   const [editedSeq, setEditedSeq] = useState(
     () => listed(source, isInRoom).findLast((one) => subjects.editOf(one))?.seq,
   );
-  const isAdmin = isRoomAdmin(room);
+  const isPublic = room.visibility === RoomVisibility.ROOM_VISIBILITY_PUBLIC;
+  const isAdmin = (useAdministers() && isPublic) || isRoomAdmin(room);
   const isMember = room.role > 0;
   const acts = useMemo(() => {
     const mayRemove = (one: Message) =>
-      isMember && !one.deleted && (isAdmin || one.authorId === accountId);
+      !one.deleted && (isAdmin || (isMember && one.authorId === accountId));
     return {
       ...writing,
       isInRoom,

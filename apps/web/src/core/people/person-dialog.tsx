@@ -67,9 +67,10 @@ export function PersonDialog({ accountId, name, anchor, onClose }: PersonDialogP
         {exists && accountId !== ownId && (
           <QuietButton label={t(isBlocked ? "members.unblock" : "members.block")} onClick={block} />
         )}
-        {client.account?.owner && account?.avatarVersion !== undefined && (
-          <QuietButton label={t("picture.remove")} onClick={removePicture} />
-        )}
+        {(client.account?.owner || client.account?.admin) &&
+          account?.avatarVersion !== undefined && (
+            <QuietButton label={t("picture.remove")} onClick={removePicture} />
+          )}
       </p>
     </Popover>
   );

@@ -32,5 +32,6 @@ export function StatusMark({ account }: { readonly account: Account | undefined 
 }
 
 export function BotBadge({ account }: { readonly account: Account | undefined }) {
-  return account?.bot && <span className="bot-badge">{t("person.bot")}</span>;
+  const kind = account?.bot ? t("person.bot") : account?.guest && t("person.guest");
+  return kind && <span className="bot-badge">{kind}</span>;
 }

@@ -1,6 +1,6 @@
 import type { ParleyClient } from "@parley/client/browser";
 import { expect, test } from "vitest";
-import { joinLiveliest } from "./lively-rooms.ts";
+import { firstRoom } from "./lively-rooms.ts";
 
 function landing(...all: [name: string, memberCount: number, lastSeq: number][]) {
   const rooms = all.map(([name, memberCount, lastSeq], at) => ({
@@ -9,8 +9,11 @@ function landing(...all: [name: string, memberCount: number, lastSeq: number][])
     memberCount,
     lastSeq,
   }));
-  return joinLiveliest({
-    call: async () => ({ rooms, nextPageToken: "" }),
+  return firstRoom({
+    call: async (_: string, request: { public?: boolean }) => ({
+      rooms: request.public ? rooms : [],
+      nextPageToken: "",
+    }),
   } as unknown as ParleyClient);
 }
 

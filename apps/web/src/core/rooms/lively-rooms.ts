@@ -1,4 +1,5 @@
 import type { ParleyClient, Room } from "@parley/client/browser";
+import { RoomVisibility } from "@parley/client/browser";
 import { publicRooms } from "./public-rooms.ts";
 
 export const GENERAL = "general";
@@ -12,10 +13,20 @@ export async function livelyRooms(client: ParleyClient): Promise<readonly Room[]
   return rooms.toSorted((one, other) => isHome(other) - isHome(one) || life(other) - life(one));
 }
 
-/** Returns the room's id, or 0 if no public room has messages. */
-export async function joinLiveliest(client: ParleyClient): Promise<number> {
+/** Where a newcomer lands: in a default room, or else in the liveliest. 0 if none has messages. */
+export async function firstRoom(client: ParleyClient): Promise<number> {
+  const [own] = (await client.call("listRooms", { pageSize: 1 })).rooms;
+  if (own !== undefined) return own.id;
   const [room] = await livelyRooms(client);
   if (!room?.lastSeq) return 0;
   await client.call("joinRoom", { roomId: room.id });
   return room.id;
+}
+
+export async function createOrJoinGeneral(client: ParleyClient) {
+  const visibility = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
+  return await client.call("createRoom", { name: GENERAL, visibility }).catch(async () => {
+    const { rooms } = await client.call("listRooms", { public: true, pattern: GENERAL });
+    return await client.call("joinRoom", { roomId: rooms[0]?.id ?? 0 });
+  });
 }

@@ -10,7 +10,6 @@ export const { english, t } = catalogue({
     "This connection isn't secure. Notifications, one-click copying and reloading while the server is down all need HTTPS.",
   "settings.privacy": "Privacy",
   "settings.notifications": "Notifications",
-  "settings.everybodys": "Administration",
   "settings.general": "General",
   "settings.security": "Security",
 });

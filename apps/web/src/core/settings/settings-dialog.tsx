@@ -23,7 +23,7 @@ export function SettingsDialog({ onClose, onSignOut }: DialogProps) {
   const general = (
     <>
       <section className="signed-in">
-        <p>{t("settings.signedIn", { name: signIn.username })}</p>
+        <p>{t("settings.signedIn", { name: (client.account ?? signIn).username })}</p>
         <Button icon="leave" label={t("settings.signOut")} onClick={() => open(SignOut)} />
       </section>
       <section>{settingsOf("profile")}</section>
@@ -34,7 +34,6 @@ export function SettingsDialog({ onClose, onSignOut }: DialogProps) {
       {settingsOf("general")}
     </>
   );
-  const administration = <section>{settingsOf("administration")}</section>;
   return (
     <Modal title={t("settings.title")} onClose={onClose} className="wide settings">
       {!globalThis.isSecureContext && <p className="notice">{t("settings.insecure")}</p>}
@@ -44,7 +43,6 @@ export function SettingsDialog({ onClose, onSignOut }: DialogProps) {
           [t("settings.general"), general],
           [t("settings.notifications"), settingsOf("notifications")],
           [t("settings.security"), settingsOf("security")],
-          client.account?.owner === true && [t("settings.everybodys"), administration],
         ]}
       />
       <Outcome status={status} problem={problem} />

@@ -12,7 +12,7 @@ import { sayProblem } from "../../text/problem-text.ts";
 import { DialogBoundary } from "../../ui/boundary.tsx";
 import { ChatContext } from "../../ui/chat-context.ts";
 import { useWindowEvent } from "../../ui/hooks.ts";
-import { lazyPart } from "../../ui/lazy.tsx";
+import { lazyPart, partOnDemand } from "../../ui/lazy.tsx";
 import { Status } from "../../ui/parts.tsx";
 import { forgetLink, goTo, inviteInAddress, passwordLinkInAddress } from "../../ui/route.ts";
 import { installedFeatures } from "../additions.tsx";
@@ -22,6 +22,9 @@ import { t } from "./texts.ts";
 const SignInPage = lazyPart(async () => (await import("../sign-in/sign-in-page.tsx")).SignInPage);
 const Reset = lazyPart(async () => (await import("../sign-in/password-page.tsx")).PasswordPage);
 const Invited = lazyPart(async () => (await import("../rooms/invite-dialog.tsx")).InviteDialog);
+const SignOn = partOnDemand(
+  async () => (await import("../sign-in/on-demand/sign-on-page.tsx")).SignOnPage,
+);
 
 export function App() {
   const [signIn, setSignIn] = useState(savedSignIn);
@@ -30,6 +33,7 @@ export function App() {
   useWindowEvent("storage", ({ key }) => [SIGN_IN, null].includes(key) && setSignIn(savedSignIn()));
   const [invite, setInvite] = useState(inviteInAddress);
   const [passwordLink, setPasswordLink] = useState(passwordLinkInAddress);
+  const [isSigningOn, setSigningOn] = useState(location.pathname === "/sign-on");
   const linkDone = () => {
     forgetLink();
     setInvite(undefined);
@@ -47,6 +51,7 @@ export function App() {
     setNotice(why);
     setSignIn(undefined);
   }, []);
+  if (isSigningOn) return <SignOn onSignedIn={onSignedIn} onClose={() => setSigningOn(false)} />;
   // A reset link wins even if someone else is signed in.
   if (passwordLink)
     return <Reset secret={passwordLink} onSignedIn={onSignedIn} onClose={linkDone} />;

@@ -11,5 +11,6 @@ export const { english, t, rich } = catalogue({
   "welcome.open": "Open #{room}",
   "welcome.choose": "Pick a room from the sidebar, or press {keys} to jump to one.",
   "welcome.newRoom": "New room",
+  "welcome.guest": "You're a guest here. Your rooms appear once someone adds you.",
   "welcome.find": "Find rooms and people",
 });

@@ -1,8 +1,7 @@
 // Shown while no room is open.
-import { type Room, RoomVisibility } from "@parley/client/browser";
-import type { Chat } from "../../chat/chat.ts";
+import type { Room } from "@parley/client/browser";
 import { keyNames } from "../../text/keys.ts";
-import { useChat, useRooms } from "../../ui/chat-context.ts";
+import { useChat, useIsGuest, useRooms } from "../../ui/chat-context.ts";
 import { plainName } from "../../ui/format.ts";
 import { type Run, useAction, useLoaded } from "../../ui/hooks.ts";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
@@ -12,7 +11,7 @@ import { Added } from "../additions.tsx";
 import { useName } from "../people/names.tsx";
 import { DirectoryDialog, NewRoomDialog } from "../rooms/dialogs.ts";
 import { Joinable } from "../rooms/directory.tsx";
-import { GENERAL, livelyRooms } from "../rooms/lively-rooms.ts";
+import { createOrJoinGeneral, GENERAL, livelyRooms } from "../rooms/lively-rooms.ts";
 import { rich, t } from "./later-texts.ts";
 
 interface WelcomeProps {
@@ -29,6 +28,7 @@ export function Welcome({ isLoading, isMissing, notice }: WelcomeProps) {
   const { loaded, rooms } = useRooms();
   const { run, problem } = useAction();
   const name = useName(chat.accountId, chat.signIn.username);
+  const isGuest = useIsGuest();
   if (!loaded || isLoading)
     return (
       <div className="welcome">
@@ -42,7 +42,11 @@ export function Welcome({ isLoading, isMissing, notice }: WelcomeProps) {
       {isMissing && <p className="notice">{t("welcome.missing")}</p>}
       <h1>{rich("welcome.hello", { name: <bdi>{name}</bdi> })}</h1>
       {rooms.length === 0 ? (
-        <OpenRooms run={run} />
+        isGuest ? (
+          <p>{t("welcome.guest")}</p>
+        ) : (
+          <OpenRooms run={run} />
+        )
       ) : (
         <>
           {notice === "" && !isMissing && <Added to="welcome" />}
@@ -51,33 +55,24 @@ export function Welcome({ isLoading, isMissing, notice }: WelcomeProps) {
       )}
       <p className="row-buttons">
         <Button label={t("welcome.find")} onClick={() => open(DirectoryDialog)} />
-        <Button label={t("welcome.newRoom")} onClick={() => open(NewRoomDialog)} />
+        {!isGuest && <Button label={t("welcome.newRoom")} onClick={() => open(NewRoomDialog)} />}
       </p>
       <Alert text={problem} />
     </div>
   );
 }
 
-async function createOrJoinGeneral({ client }: Chat) {
-  const visibility = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
-  return await client.call("createRoom", { name: GENERAL, visibility }).catch(async () => {
-    const { rooms } = await client.call("listRooms", { public: true, pattern: GENERAL });
-    return await client.call("joinRoom", { roomId: rooms[0]?.id ?? 0 });
-  });
-}
-
 const SHOWN_MAX = 5;
 
 function OpenRooms({ run }: { readonly run: Run }) {
-  const chat = useChat();
-  const { client } = chat;
+  const { client } = useChat();
   const { value: all } = useLoaded(() => livelyRooms(client).catch(() => []));
   if (all === undefined) return null;
   const best = all.find(({ lastSeq }) => lastSeq > 0);
   const named = { room: plainName(best?.name ?? GENERAL) };
   const rooms = all.filter(({ name }) => name !== named.room).slice(0, SHOWN_MAX);
   const join = ({ id: roomId }: Room) => run(() => enterRoom(client.call("joinRoom", { roomId })));
-  const start = () => (best ? join(best) : run(() => enterRoom(createOrJoinGeneral(chat))));
+  const start = () => (best ? join(best) : run(() => enterRoom(createOrJoinGeneral(client))));
   return (
     <>
       <p>{t("welcome.first", named)}</p>

@@ -11,7 +11,7 @@ import {
 } from "react";
 import { draftedRooms } from "../../chat/local-storage.ts";
 import { useIsUpgraded } from "../../releases/0.2.0.ts";
-import { useChat, useRooms, useShown } from "../../ui/chat-context.ts";
+import { useChat, useIsGuest, useRooms, useShown } from "../../ui/chat-context.ts";
 import { isUnread, peerOf } from "../../ui/format.ts";
 import { type Run, useIsPhone } from "../../ui/hooks.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
@@ -54,7 +54,7 @@ export const RoomList = memo(function RoomList({ openRoomId, run }: RoomListProp
   const choose = (choice: Partial<Sidebar>) => run(() => client.call("updateSidebar", choice));
   useFocusAfterRoom(openRoomId);
   const buttons: Record<string, ReactNode> = {
-    rooms: (
+    rooms: !useIsGuest() && (
       <IconButton icon="plus" label={t("sidebar.newRoom")} onClick={() => open(NewRoomDialog)} />
     ),
     direct: (

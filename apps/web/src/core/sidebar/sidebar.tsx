@@ -1,6 +1,7 @@
 import { memo } from "react";
+import { brand } from "../../chat/team.ts";
 import { useChat } from "../../ui/chat-context.ts";
-import { useAction, useIsPhone } from "../../ui/hooks.ts";
+import { useAction, useIsPhone, useStore } from "../../ui/hooks.ts";
 import { IconButton } from "../../ui/icon.tsx";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useMenu } from "../../ui/menu.tsx";
@@ -23,6 +24,7 @@ const Settings = lazyPart(
 export const Sidebar = memo(function Sidebar({ openRoomId }: { readonly openRoomId: number }) {
   const { run, problem, dismiss } = useAction();
   const isPhone = useIsPhone();
+  const team = useStore(brand);
   const menu = useMenu();
   const entries = useAdded("sidebarEntries").filter(({ barRank }) => !(isPhone && barRank));
   return (
@@ -32,7 +34,7 @@ export const Sidebar = memo(function Sidebar({ openRoomId }: { readonly openRoom
         {t("sidebar.skip")}
       </a>
       <p className="brand">
-        <img src="/icon.svg" alt="" width="22" height="22" /> {t("app.name")}
+        <img src={team.logo} alt="" width="22" height="22" /> <bdi>{team.name}</bdi>
         <IconButton icon="more" label={t("sidebar.options")} {...menu.button} />
       </p>
       {menu.popup && <SidebarMenu run={run} {...menu.popup} />}

@@ -5,7 +5,8 @@ import { useAction } from "../../ui/hooks.ts";
 import type { Closable } from "../../ui/modal.tsx";
 import { Alert, PrimaryButton, QuietButton } from "../../ui/parts.tsx";
 import { t } from "./later-texts.ts";
-import { logIn, useVisitor, VisitorForm } from "./visitor.tsx";
+import { usePasswordSignIn } from "./password-sign-in.tsx";
+import { useVisitor, VisitorForm } from "./visitor.tsx";
 
 interface PasswordPageProps extends Closable {
   readonly secret: string;
@@ -15,13 +16,17 @@ interface PasswordPageProps extends Closable {
 export function PasswordPage({ secret, onSignedIn, onClose }: PasswordPageProps) {
   const { client } = useVisitor();
   const { run, isBusy, problem } = useAction();
+  const { signIn, secondStep } = usePasswordSignIn((saved) => {
+    onSignedIn(saved);
+    onClose();
+  });
   const reset = async (newPassword: string) => {
     if (client === undefined) return;
     const { username } = await client.call("usePasswordLink", { secret, newPassword });
-    onSignedIn(await logIn(client, username, newPassword));
-    onClose();
+    await signIn(client, username, newPassword);
   };
   const submit: Submit = (value) => run(() => reset(value("password")));
+  if (secondStep) return secondStep;
   return (
     <VisitorForm lead={t("passwordLink.lead")} onSubmit={submit}>
       <PasswordField label={t("passwordLink.new")} isNew />

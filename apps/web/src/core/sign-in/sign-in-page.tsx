@@ -1,16 +1,26 @@
-import { type CallResult, LIMITS, RegistrationMode } from "@parley/client/browser";
+import { type CallResult, RegistrationMode } from "@parley/client/browser";
 import { useState } from "react";
 import { keeping, type SavedSignIn } from "../../chat/local-storage.ts";
 import { outage } from "../../text/problem-text.ts";
-import { Field, PasswordField, type Submit } from "../../ui/form.tsx";
-import { useAction, useLoaded, useStore } from "../../ui/hooks.ts";
-import { Alert, PrimaryButton, QuietButton, Status } from "../../ui/parts.tsx";
+import type { Submit } from "../../ui/form.tsx";
+import { useAction, useStore } from "../../ui/hooks.ts";
+import { partOnDemand } from "../../ui/lazy.tsx";
+import { Alert, Button, PrimaryButton, QuietButton, Status } from "../../ui/parts.tsx";
 import { Added } from "../additions.tsx";
 import { invitation } from "../rooms/invitation.ts";
-import { joinLiveliest } from "../rooms/lively-rooms.ts";
-import { deviceName } from "./device.ts";
+import { firstRoom } from "../rooms/lively-rooms.ts";
+import { Credentials, newAccountIn } from "./credentials.tsx";
 import { t } from "./later-texts.ts";
-import { logIn, signInOf, useVisitor, VisitorForm } from "./visitor.tsx";
+import { usePasswordSignIn } from "./password-sign-in.tsx";
+import { goToProvider } from "./provider.ts";
+import { signInOf, useVisitor, VisitorForm } from "./visitor.tsx";
+
+const SetupPage = partOnDemand(async () => (await import("./on-demand/setup-page.tsx")).SetupPage);
+const ForgotPage = partOnDemand(
+  async () => (await import("./on-demand/forgot-page.tsx")).ForgotPage,
+);
+
+type Registration = CallResult<"getRegistration">;
 
 interface SignInPageProps {
   readonly notice: string;
@@ -21,100 +31,96 @@ interface SignInPageProps {
 }
 
 export function SignInPage({ notice, invite = "", onSignedIn }: SignInPageProps) {
-  const { client, isOffline } = useVisitor();
-  const hasNoNetwork = useStore(outage) === "offline";
-  const ask = async () => client?.call("getRegistration", { inviteSecret: invite });
-  const { value: registration, reload } = useLoaded(ask, client);
+  const { client, isOffline, registration, reload } = useVisitor(invite);
+  const { signIn, secondStep } = usePasswordSignIn(onSignedIn);
   const { run, isBusy, problem, dismiss } = useAction();
-  const [wantsNew, setWantsNew] = useState(invite !== "");
+  const [wish, setWish] = useState<"" | "new" | "password" | "forgot">(invite && "new");
+  const { empty, provider, passwordsOff, mail } = registration?.entrance ?? {};
   const refusal = registration && refusalOf(registration);
-  const isNew = wantsNew && !refusal;
-  const keepsNothing = useStore(keeping) === "forbidden";
+  const isNew = wish === "new" && !refusal && !passwordsOff;
+  const needsToken = registration?.setupTokenNeeded === true;
   const enter = async (value: (name: string) => string) => {
-    const [username, password] = [value("username").trim(), value("password")];
     if (client === undefined) return;
-    if (!isNew) return onSignedIn(await logIn(client, username, password));
+    if (!isNew) return signIn(client, value("username").trim(), value("password"));
     const inviteSecret = registration && !registration.invite ? "" : invite;
-    const optional = { displayName: value("name").trim(), setupToken: value("setup").trim() };
-    const request = { username, password, inviteSecret, device: deviceName(), ...optional };
-    const response = await client.register(request);
-    const roomId = response.room?.id ?? (await joinLiveliest(client).catch(() => 0));
+    const response = await client.register({ ...newAccountIn(value), inviteSecret });
+    const roomId = response.room?.id ?? (await firstRoom(client).catch(() => 0));
     onSignedIn(signInOf(client, response), roomId);
   };
   const submit: Submit = async (value) => {
     // A refusal may mean that the rules for signing up have changed.
     if (!(await run(() => enter(value))) && isNew) await reload();
   };
-  const toggle = () => {
-    setWantsNew(!isNew);
+  const choose = (next: typeof wish) => () => {
+    setWish(next);
     dismiss();
   };
+  if (secondStep) return secondStep;
+  if (client && empty) return <SetupPage {...{ client, needsToken, onSignedIn }} />;
+  if (client && wish === "forgot")
+    return <ForgotPage client={client} onClose={choose("password")} />;
+  const hasFields = !passwordsOff || !provider || wish === "password";
+  const Enter = provider ? Button : PrimaryButton;
   return (
     <VisitorForm lead={t("signIn.lead")} onSubmit={submit}>
-      <Added to="signedOut" notice={notice} />
-      <Status text={notice} />
-      {keepsNothing && <Status text={t("signIn.keepsNothing")} />}
-      {invite !== "" && registration && (
-        <Status
-          className={registration.invite ? "greeting" : "notice"}
-          text={invitation(registration.invite)}
+      <Notices {...{ notice, invite, registration, isOffline }} />
+      {client && provider && (
+        <PrimaryButton
+          label={t("signIn.provider", { provider })}
+          onClick={() => run(() => goToProvider(client))}
         />
       )}
-      <Credentials isNew={isNew} />
-      {isNew && registration?.setupTokenNeeded && (
-        <Field label={t("signIn.setupToken")} name="setup" required />
-      )}
+      {provider && hasFields && <p className="hint or">{t("signIn.or")}</p>}
+      {hasFields && <Credentials isNew={isNew} needsToken={needsToken} />}
       <Alert text={problem} />
-      {isOffline && <Status text={t(hasNoNetwork ? "outage.offline" : "signIn.offline")} />}
-      <PrimaryButton
-        type="submit"
-        label={t(isNew ? "signIn.create" : "signIn.enter")}
-        disabled={isBusy}
-      />
-      {refusal ? (
-        <p className="hint">{refusal}</p>
-      ) : (
-        <QuietButton label={t(isNew ? "signIn.haveAccount" : "signIn.newHere")} onClick={toggle} />
+      {hasFields && (
+        <Enter
+          type="submit"
+          label={t(isNew ? "signIn.create" : "signIn.enter")}
+          disabled={isBusy}
+        />
+      )}
+      {!hasFields && <QuietButton label={t("signIn.asAdmin")} onClick={choose("password")} />}
+      {hasFields && mail && !isNew && (
+        <QuietButton label={t("signIn.forgot")} onClick={choose("forgot")} />
+      )}
+      {refusal && !provider && <p className="hint">{refusal}</p>}
+      {!refusal && !passwordsOff && (
+        <QuietButton
+          label={t(isNew ? "signIn.haveAccount" : "signIn.newHere")}
+          onClick={choose(isNew ? "" : "new")}
+        />
       )}
     </VisitorForm>
   );
 }
 
-function Credentials({ isNew }: { readonly isNew: boolean }) {
-  const least = LIMITS.passwordBytesMin;
+interface NoticesProps extends Omit<SignInPageProps, "onSignedIn"> {
+  readonly registration: Registration | undefined;
+  readonly isOffline: boolean;
+}
+
+function Notices({ notice, invite, registration, isOffline }: NoticesProps) {
+  const hasNoNetwork = useStore(outage) === "offline";
+  const keepsNothing = useStore(keeping) === "forbidden";
   return (
     <>
-      <Field
-        label={t("signIn.username")}
-        hint={isNew ? t("signIn.usernameHint") : ""}
-        name="username"
-        autoComplete="username"
-        autoCapitalize="none"
-        spellCheck={false}
-        required
-        maxLength={LIMITS.usernameBytesMax}
-        autoFocus
-      />
-      {isNew && (
-        <Field
-          label={t("signIn.name")}
-          hint={t("signIn.nameHint")}
-          name="name"
-          autoComplete="name"
-          maxLength={LIMITS.displayNameBytesMax}
+      <Added to="signedOut" notice={notice} />
+      <Status text={notice} />
+      {keepsNothing && <Status text={t("signIn.keepsNothing")} />}
+      {invite && registration && (
+        <Status
+          className={registration.invite ? "greeting" : "notice"}
+          text={invitation(registration.invite)}
         />
       )}
-      <PasswordField
-        label={t("signIn.password")}
-        isNew={isNew}
-        hint={isNew ? t("signIn.passwordHint", { least }) : ""}
-      />
+      {isOffline && <Status text={t(hasNoNetwork ? "outage.offline" : "signIn.offline")} />}
     </>
   );
 }
 
 /** Why this visitor can't sign up. Empty if they can. */
-function refusalOf({ mode, invite }: CallResult<"getRegistration">): string {
+function refusalOf({ mode, invite }: Registration): string {
   if (mode === RegistrationMode.REGISTRATION_MODE_OPEN) return "";
   if (mode !== RegistrationMode.REGISTRATION_MODE_INVITE_ONLY) return t("signIn.closed");
   return invite === undefined ? t("signIn.inviteOnly") : "";

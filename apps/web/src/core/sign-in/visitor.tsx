@@ -3,11 +3,13 @@ import { type CallResult, ParleyClient, webSocketTransport } from "@parley/clien
 import { type PropsWithChildren, useEffect, useState } from "react";
 import { type SavedSignIn, savedServers } from "../../chat/local-storage.ts";
 import { followNetwork } from "../../chat/network.ts";
+import { brand, setBrand } from "../../chat/team.ts";
 import { Form, type Submit } from "../../ui/form.tsx";
+import { useLoaded, useStore } from "../../ui/hooks.ts";
 import { deviceName } from "./device.ts";
-import { t } from "./later-texts.ts";
 
-export function useVisitor() {
+/** `invite` is a secret. */
+export function useVisitor(invite = "") {
   const [client, setClient] = useState<ParleyClient>();
   const [isOffline, setOffline] = useState(false);
   useEffect(() => {
@@ -22,7 +24,15 @@ export function useVisitor() {
       void visitor.close();
     };
   }, []);
-  return { client, isOffline };
+  const { value: registration, reload } = useLoaded(async () => {
+    const answer = await client?.call("getRegistration", {
+      inviteSecret: invite,
+      withEntrance: true,
+    });
+    if (answer?.entrance) setBrand(answer.entrance.teamName, answer.entrance.logoVersion);
+    return answer;
+  }, client);
+  return { client, isOffline, registration, reload };
 }
 
 type Session = Pick<CallResult<"login">, "account" | "token" | "revision">;
@@ -32,16 +42,25 @@ export function signInOf(client: ParleyClient, { account, token, revision }: Ses
   return { token, tokenRevision: revision, clusterId: client.state.clusterId, accountId, username };
 }
 
-export async function logIn(client: ParleyClient, username: string, password: string) {
-  return signInOf(client, await client.login({ username, password, device: deviceName() }));
+export async function logIn(
+  client: ParleyClient,
+  username: string,
+  password: string,
+  code?: string,
+) {
+  return signInOf(client, await client.login({ username, password, code, device: deviceName() }));
 }
 
 export function VisitorForm(props: PropsWithChildren<{ lead: string; onSubmit: Submit }>) {
+  const { name, logo } = useStore(brand);
+  useEffect(() => {
+    document.title = name;
+  }, [name]);
   return (
     <main className="sign-in">
       <Form onSubmit={props.onSubmit}>
-        <img src="/icon.svg" alt="" width="56" height="56" />
-        <h1>{t("app.name")}</h1>
+        <img src={logo} alt="" width="56" height="56" />
+        <h1>{name}</h1>
         <p className="lead">{props.lead}</p>
         {props.children}
       </Form>

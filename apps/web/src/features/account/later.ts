@@ -1,14 +1,19 @@
 import type { LaterAdditions } from "../../core/feature.ts";
-import { ChangePassword, DeleteAccount, DisplayName, Sessions } from "./account-settings.tsx";
+import { partOnDemand } from "../../ui/lazy.tsx";
+import { DisplayName } from "./display-name.tsx";
 import { t } from "./later-texts.ts";
+
+const Security = partOnDemand(async () => (await import("./on-demand/security.tsx")).Security);
+const DeviceView = partOnDemand(
+  async () => (await import("./on-demand/device-view.tsx")).DeviceView,
+);
 
 export const additions: LaterAdditions = {
   settings: [
     { rank: 20, group: "profile", View: DisplayName },
-    { rank: 100, group: "security", View: ChangePassword },
-    { rank: 110, group: "security", View: Sessions },
-    { rank: 120, group: "security", View: DeleteAccount },
+    { rank: 100, group: "security", View: Security },
   ],
+  views: [{ rank: 95, name: "device", View: DeviceView }],
   commands: [
     {
       rank: 170,

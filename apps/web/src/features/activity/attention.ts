@@ -1,8 +1,10 @@
 // The tab's title and the installed app's badge count what is addressed to the user. The tab's icon
 // has a dot for anything unread.
 import { useEffect } from "react";
+import { brand } from "../../chat/team.ts";
 import { useChat, useRooms } from "../../ui/chat-context.ts";
 import { isUnread, placeName } from "../../ui/format.ts";
+import { useStore } from "../../ui/hooks.ts";
 import { useRoute, type ViewName } from "../../ui/route.ts";
 import { t } from "./later-texts.ts";
 import { useWaiting } from "./waiting.ts";
@@ -15,6 +17,8 @@ const VIEW_TITLES = {
   "catch-up": "title.catchUp",
   later: "title.later",
   direct: "title.direct",
+  admin: "title.admin",
+  device: "title.device",
 } as const satisfies Record<ViewName, string>;
 
 export function Attention() {
@@ -23,13 +27,14 @@ export function Attention() {
   const { roomId, view } = useRoute();
   const room = rooms.find(({ id }) => id === roomId);
   const place = view ? t(VIEW_TITLES[view]) : room && placeName(room, accountId);
+  const team = useStore(brand).name;
   const addressed = useWaiting().count;
   const hasUnread = rooms.some(isUnread);
   useEffect(() => {
-    const title = place ? t("title.place", { place }) : t("app.name");
+    const title = place ? t("title.place", { place, team }) : team;
     const count = addressed > SHOWN_MAX ? `${SHOWN_MAX}+` : addressed;
     document.title = addressed === 0 ? title : t("title.counted", { count, title });
-  }, [place, addressed]);
+  }, [place, addressed, team]);
   useEffect(() => showBadge(addressed), [addressed]);
   useEffect(() => showIcon(hasUnread), [hasUnread]);
   useEffect(() => clear, []);
@@ -47,7 +52,7 @@ function showIcon(hasUnread: boolean): void {
 }
 
 function clear(): void {
-  document.title = t("app.name");
+  document.title = brand.getSnapshot().name;
   showBadge(0);
   showIcon(false);
 }

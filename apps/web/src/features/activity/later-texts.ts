@@ -4,7 +4,9 @@ import { english as firstScreen } from "./texts.ts";
 export const { english, t, rich } = catalogue({
   ...firstScreen,
   "title.counted": "({count}) {title}",
-  "title.place": "{place} · Parley",
+  "title.place": "{place} · {team}",
+  "title.admin": "Administration",
+  "title.device": "Sign in a terminal",
   "title.activity": "Activity",
   "title.threads": "Threads",
   "title.catchUp": "Catch up",

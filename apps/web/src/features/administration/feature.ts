@@ -1,6 +1,5 @@
-// What only the instance's owner can set.
+// The admins' console, and a room's rules.
 import type { Feature } from "../../core/feature.ts";
+import "./console.css";
 
-export const administration: Feature = {
-  later: () => import("./later.ts"),
-};
+export const administration: Feature = { later: () => import("./later.tsx") };

@@ -16,7 +16,7 @@ export const additions: LaterAdditions = {
 };
 
 /** Few people manage bots, so nobody else fetches this. */
-const dialogs = () => retryImport(() => import("./manage/dialogs.tsx"));
+const dialogs = () => retryImport(() => import("./on-demand/dialogs.tsx"));
 
 function WebhooksItem({ room }: { readonly room: Room }) {
   const open = useOpenDialog();
@@ -30,7 +30,7 @@ function BotsButton() {
   const show = async () => open((await dialogs()).BotsDialog);
   return (
     useIsSurelyUpgraded() && (
-      <div className="line">
+      <div className="toggle">
         <span className="spacer">{t("bots.what")}</span>
         <Button label={t("bots.manage")} onClick={show} />
       </div>

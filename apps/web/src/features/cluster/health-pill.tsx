@@ -1,6 +1,6 @@
 import type { Health } from "@parley/client/browser";
 import { outage } from "../../text/problem-text.ts";
-import { useClient, useHealth } from "../../ui/chat-context.ts";
+import { useAdministers, useHealth } from "../../ui/chat-context.ts";
 import { clockTime } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { t } from "./texts.ts";
@@ -37,8 +37,8 @@ export function HealthPill({ onOpen }: { readonly onOpen: () => void }) {
   const health = useHealth();
   const text = useHealthText();
   // The chat works without an unreached node, so only the owner is bothered with it.
-  const isOwner = useClient(({ account }) => account?.owner === true);
-  const isWell = health.kind === "online" && !(isOwner && health.unreached.length > 0);
+  const isAdmin = useAdministers();
+  const isWell = health.kind === "online" && !(isAdmin && health.unreached.length > 0);
   return (
     <button
       type="button"

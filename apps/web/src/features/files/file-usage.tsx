@@ -4,7 +4,7 @@ import { fileSize } from "../../ui/format.ts";
 import { useLoaded } from "../../ui/hooks.ts";
 import { t } from "./later-texts.ts";
 
-/** Servers tell only the instance's owner about everyone's files. */
+/** Servers tell only admins about everyone's files. */
 export function FileUsage() {
   const { client } = useChat();
   const { value } = useLoaded(() => client.call("getAccount"));

@@ -18,5 +18,5 @@ export const { english, t } = catalogue({
   "files.zoomOut": "Zoom out",
 
   "settings.files": "Your files use {size} of {most}. Delete messages with files to free up space.",
-  "settings.allFiles": "All files use {size} of {most}. Raise the limit with parley file-quota.",
+  "settings.allFiles": "All files use {size} of {most}. Raise the limit under Administration.",
 });

@@ -9,6 +9,27 @@ import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { readUint64, writeUint64 } from "../../../wire.ts";
 import { Account } from "./types.ts";
 
+/** What an account may do in the instance. Its role in a room is another thing. */
+export const AccountRole = {
+  ACCOUNT_ROLE_UNSPECIFIED: 0,
+  ACCOUNT_ROLE_GUEST: 1,
+  ACCOUNT_ROLE_MEMBER: 2,
+  ACCOUNT_ROLE_ADMIN: 3,
+  ACCOUNT_ROLE_OWNER: 4,
+  UNRECOGNIZED: -1,
+} as const;
+
+export type AccountRole = typeof AccountRole[keyof typeof AccountRole];
+
+export namespace AccountRole {
+  export type ACCOUNT_ROLE_UNSPECIFIED = typeof AccountRole.ACCOUNT_ROLE_UNSPECIFIED;
+  export type ACCOUNT_ROLE_GUEST = typeof AccountRole.ACCOUNT_ROLE_GUEST;
+  export type ACCOUNT_ROLE_MEMBER = typeof AccountRole.ACCOUNT_ROLE_MEMBER;
+  export type ACCOUNT_ROLE_ADMIN = typeof AccountRole.ACCOUNT_ROLE_ADMIN;
+  export type ACCOUNT_ROLE_OWNER = typeof AccountRole.ACCOUNT_ROLE_OWNER;
+  export type UNRECOGNIZED = typeof AccountRole.UNRECOGNIZED;
+}
+
 /**
  * Creates an account without a password, and a link to set one (UsePasswordLink). It works in any
  * registration mode. An existing account is left unchanged.
@@ -24,6 +45,11 @@ export interface CreateAccountRequest {
   /** Replaces the link of an active account that has this display name and no password yet. */
   renewLink: boolean;
   requestId: string;
+  guest?:
+    | boolean
+    | undefined;
+  /** The address of a new account. Whoever has it at the sign-on provider can take the account. */
+  email?: string | undefined;
 }
 
 export interface CreateAccountResponse {
@@ -47,6 +73,8 @@ export interface CreateAccountCommand {
   secretHash: Uint8Array;
   ttlMs: number;
   renewLink: boolean;
+  guest?: boolean | undefined;
+  email?: string | undefined;
 }
 
 /**
@@ -91,8 +119,100 @@ export interface TransferOwnershipCommand {
   accountId: number;
 }
 
+/**
+ * Makes somebody an admin, a member or a guest. The owner's role changes only with
+ * TransferOwnership.
+ */
+export interface SetAccountRoleRequest {
+  username: string;
+  role: AccountRole;
+  requestId: string;
+}
+
+export interface SetAccountRoleResponse {
+  account: Account | undefined;
+  revision: number;
+}
+
+export interface SetAccountRoleCommand {
+  accountId: number;
+  role: AccountRole;
+}
+
+/** Changes somebody's names. Their sign-ins go on, and the old username is free at once. */
+export interface RenameAccountRequest {
+  username: string;
+  /** Empty = as it is. */
+  newUsername: string;
+  /** Empty = as it is. */
+  displayName: string;
+  requestId: string;
+}
+
+export interface RenameAccountResponse {
+  account: Account | undefined;
+  revision: number;
+}
+
+export interface RenameAccountCommand {
+  accountId: number;
+  username: string;
+  usernameKey: string;
+  displayName: string;
+}
+
+/** Deletes somebody else's account, as DeleteAccount would. */
+export interface RemoveAccountRequest {
+  username: string;
+  requestId: string;
+}
+
+export interface RemoveAccountResponse {
+  revision: number;
+}
+
+export interface RemoveAccountCommand {
+  accountId: number;
+}
+
+/** Ends all of somebody's sign-ins. */
+export interface ResetAccessRequest {
+  username: string;
+  /** Also removes their second factor. */
+  secondFactor: boolean;
+  /** Also disconnects them from the sign-on provider. */
+  provider: boolean;
+  requestId: string;
+}
+
+export interface ResetAccessResponse {
+  revision: number;
+}
+
+export interface ResetAccessCommand {
+  accountId: number;
+  secondFactor: boolean;
+  provider: boolean;
+}
+
+/** See MakeOwner of the service Cluster. */
+export interface MakeOwnerCommand {
+  accountId: number;
+  secretHash: Uint8Array;
+  operator: string;
+}
+
 function createBaseCreateAccountRequest(): CreateAccountRequest {
-  return { username: "", displayName: "", secret: "", ttlMs: 0, renewLink: false, requestId: "" };
+  return {
+    username: "",
+    displayName: "",
+    secret: "",
+    ttlMs: 0,
+    renewLink: false,
+    requestId: "",
+    guest: undefined,
+    email: undefined,
+  };
 }
 
 export const CreateAccountRequest: MessageFns<CreateAccountRequest> = {
@@ -114,6 +234,12 @@ export const CreateAccountRequest: MessageFns<CreateAccountRequest> = {
     }
     if (message.requestId !== "") {
       writer.uint32(50).string(message.requestId);
+    }
+    if (message.guest !== undefined) {
+      writer.uint32(56).bool(message.guest);
+    }
+    if (message.email !== undefined) {
+      writer.uint32(66).string(message.email);
     }
     return writer;
   },
@@ -177,6 +303,22 @@ export const CreateAccountRequest: MessageFns<CreateAccountRequest> = {
             }
 
             message.requestId = reader.string();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.guest = reader.bool();
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.email = reader.string();
             continue;
           }
         }
@@ -283,7 +425,16 @@ export const CreateAccountResponse: MessageFns<CreateAccountResponse> = {
 };
 
 function createBaseCreateAccountCommand(): CreateAccountCommand {
-  return { username: "", usernameKey: "", displayName: "", secretHash: new Uint8Array(0), ttlMs: 0, renewLink: false };
+  return {
+    username: "",
+    usernameKey: "",
+    displayName: "",
+    secretHash: new Uint8Array(0),
+    ttlMs: 0,
+    renewLink: false,
+    guest: undefined,
+    email: undefined,
+  };
 }
 
 export const CreateAccountCommand: MessageFns<CreateAccountCommand> = {
@@ -305,6 +456,12 @@ export const CreateAccountCommand: MessageFns<CreateAccountCommand> = {
     }
     if (message.renewLink !== false) {
       writer.uint32(48).bool(message.renewLink);
+    }
+    if (message.guest !== undefined) {
+      writer.uint32(56).bool(message.guest);
+    }
+    if (message.email !== undefined) {
+      writer.uint32(66).string(message.email);
     }
     return writer;
   },
@@ -368,6 +525,22 @@ export const CreateAccountCommand: MessageFns<CreateAccountCommand> = {
             }
 
             message.renewLink = reader.bool();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.guest = reader.bool();
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.email = reader.string();
             continue;
           }
         }
@@ -710,6 +883,813 @@ export const TransferOwnershipCommand: MessageFns<TransferOwnershipCommand> = {
             }
 
             message.accountId = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetAccountRoleRequest(): SetAccountRoleRequest {
+  return { username: "", role: 0, requestId: "" };
+}
+
+export const SetAccountRoleRequest: MessageFns<SetAccountRoleRequest> = {
+  encode(message: SetAccountRoleRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.username !== "") {
+      writer.uint32(10).string(message.username);
+    }
+    if (message.role !== 0) {
+      writer.uint32(16).int32(message.role);
+    }
+    if (message.requestId !== "") {
+      writer.uint32(26).string(message.requestId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetAccountRoleRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetAccountRoleRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.username = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.role = reader.int32() as any;
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.requestId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetAccountRoleResponse(): SetAccountRoleResponse {
+  return { account: undefined, revision: 0 };
+}
+
+export const SetAccountRoleResponse: MessageFns<SetAccountRoleResponse> = {
+  encode(message: SetAccountRoleResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.account !== undefined) {
+      Account.encode(message.account, writer.uint32(10).fork()).join();
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(16), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetAccountRoleResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetAccountRoleResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.account = Account.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetAccountRoleCommand(): SetAccountRoleCommand {
+  return { accountId: 0, role: 0 };
+}
+
+export const SetAccountRoleCommand: MessageFns<SetAccountRoleCommand> = {
+  encode(message: SetAccountRoleCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.accountId !== 0) {
+      writeUint64(writer.uint32(8), message.accountId);
+    }
+    if (message.role !== 0) {
+      writer.uint32(16).int32(message.role);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetAccountRoleCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetAccountRoleCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.accountId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.role = reader.int32() as any;
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseRenameAccountRequest(): RenameAccountRequest {
+  return { username: "", newUsername: "", displayName: "", requestId: "" };
+}
+
+export const RenameAccountRequest: MessageFns<RenameAccountRequest> = {
+  encode(message: RenameAccountRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.username !== "") {
+      writer.uint32(10).string(message.username);
+    }
+    if (message.newUsername !== "") {
+      writer.uint32(18).string(message.newUsername);
+    }
+    if (message.displayName !== "") {
+      writer.uint32(26).string(message.displayName);
+    }
+    if (message.requestId !== "") {
+      writer.uint32(34).string(message.requestId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RenameAccountRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRenameAccountRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.username = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.newUsername = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.displayName = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.requestId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseRenameAccountResponse(): RenameAccountResponse {
+  return { account: undefined, revision: 0 };
+}
+
+export const RenameAccountResponse: MessageFns<RenameAccountResponse> = {
+  encode(message: RenameAccountResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.account !== undefined) {
+      Account.encode(message.account, writer.uint32(10).fork()).join();
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(16), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RenameAccountResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRenameAccountResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.account = Account.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseRenameAccountCommand(): RenameAccountCommand {
+  return { accountId: 0, username: "", usernameKey: "", displayName: "" };
+}
+
+export const RenameAccountCommand: MessageFns<RenameAccountCommand> = {
+  encode(message: RenameAccountCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.accountId !== 0) {
+      writeUint64(writer.uint32(8), message.accountId);
+    }
+    if (message.username !== "") {
+      writer.uint32(18).string(message.username);
+    }
+    if (message.usernameKey !== "") {
+      writer.uint32(26).string(message.usernameKey);
+    }
+    if (message.displayName !== "") {
+      writer.uint32(34).string(message.displayName);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RenameAccountCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRenameAccountCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.accountId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.username = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.usernameKey = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.displayName = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseRemoveAccountRequest(): RemoveAccountRequest {
+  return { username: "", requestId: "" };
+}
+
+export const RemoveAccountRequest: MessageFns<RemoveAccountRequest> = {
+  encode(message: RemoveAccountRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.username !== "") {
+      writer.uint32(10).string(message.username);
+    }
+    if (message.requestId !== "") {
+      writer.uint32(18).string(message.requestId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RemoveAccountRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRemoveAccountRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.username = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.requestId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseRemoveAccountResponse(): RemoveAccountResponse {
+  return { revision: 0 };
+}
+
+export const RemoveAccountResponse: MessageFns<RemoveAccountResponse> = {
+  encode(message: RemoveAccountResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(8), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RemoveAccountResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRemoveAccountResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseRemoveAccountCommand(): RemoveAccountCommand {
+  return { accountId: 0 };
+}
+
+export const RemoveAccountCommand: MessageFns<RemoveAccountCommand> = {
+  encode(message: RemoveAccountCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.accountId !== 0) {
+      writeUint64(writer.uint32(8), message.accountId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RemoveAccountCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRemoveAccountCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.accountId = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseResetAccessRequest(): ResetAccessRequest {
+  return { username: "", secondFactor: false, provider: false, requestId: "" };
+}
+
+export const ResetAccessRequest: MessageFns<ResetAccessRequest> = {
+  encode(message: ResetAccessRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.username !== "") {
+      writer.uint32(10).string(message.username);
+    }
+    if (message.secondFactor !== false) {
+      writer.uint32(16).bool(message.secondFactor);
+    }
+    if (message.provider !== false) {
+      writer.uint32(24).bool(message.provider);
+    }
+    if (message.requestId !== "") {
+      writer.uint32(34).string(message.requestId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ResetAccessRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseResetAccessRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.username = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.secondFactor = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.provider = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.requestId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseResetAccessResponse(): ResetAccessResponse {
+  return { revision: 0 };
+}
+
+export const ResetAccessResponse: MessageFns<ResetAccessResponse> = {
+  encode(message: ResetAccessResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(8), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ResetAccessResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseResetAccessResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseResetAccessCommand(): ResetAccessCommand {
+  return { accountId: 0, secondFactor: false, provider: false };
+}
+
+export const ResetAccessCommand: MessageFns<ResetAccessCommand> = {
+  encode(message: ResetAccessCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.accountId !== 0) {
+      writeUint64(writer.uint32(8), message.accountId);
+    }
+    if (message.secondFactor !== false) {
+      writer.uint32(16).bool(message.secondFactor);
+    }
+    if (message.provider !== false) {
+      writer.uint32(24).bool(message.provider);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ResetAccessCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseResetAccessCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.accountId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.secondFactor = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.provider = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseMakeOwnerCommand(): MakeOwnerCommand {
+  return { accountId: 0, secretHash: new Uint8Array(0), operator: "" };
+}
+
+export const MakeOwnerCommand: MessageFns<MakeOwnerCommand> = {
+  encode(message: MakeOwnerCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.accountId !== 0) {
+      writeUint64(writer.uint32(8), message.accountId);
+    }
+    if (message.secretHash.length !== 0) {
+      writer.uint32(18).bytes(message.secretHash);
+    }
+    if (message.operator !== "") {
+      writer.uint32(26).string(message.operator);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MakeOwnerCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMakeOwnerCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.accountId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.secretHash = reader.bytes();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.operator = reader.string();
             continue;
           }
         }

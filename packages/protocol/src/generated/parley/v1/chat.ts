@@ -44,8 +44,16 @@ import {
 import {
   CreateAccountRequest,
   CreateAccountResponse,
+  RemoveAccountRequest,
+  RemoveAccountResponse,
+  RenameAccountRequest,
+  RenameAccountResponse,
+  ResetAccessRequest,
+  ResetAccessResponse,
   SetAccountActiveRequest,
   SetAccountActiveResponse,
+  SetAccountRoleRequest,
+  SetAccountRoleResponse,
   TransferOwnershipRequest,
   TransferOwnershipResponse,
 } from "./administration.ts";
@@ -57,6 +65,7 @@ import {
   RunCommandRequest,
   RunCommandResponse,
 } from "./apps.ts";
+import { ListAuditRequest, ListAuditResponse } from "./audit.ts";
 import { GetAvatarRequest, GetAvatarResponse, SetAvatarRequest, SetAvatarResponse } from "./avatars.ts";
 import { BlockRequest, BlockResponse, ListBlockedRequest, ListBlockedResponse } from "./blocks.ts";
 import {
@@ -76,7 +85,18 @@ import {
   UpdateBotResponse,
 } from "./bots.ts";
 import { Event, SubscribeRequest } from "./chat_messages.ts";
+import {
+  GetOverviewRequest,
+  GetOverviewResponse,
+  GetOwnPersonRequest,
+  GetOwnPersonResponse,
+  ListPeopleRequest,
+  ListPeopleResponse,
+  ListPublicRoomsRequest,
+  ListPublicRoomsResponse,
+} from "./console.ts";
 import { FindMessageAtRequest, FindMessageAtResponse } from "./dates.ts";
+import { ConfirmDeviceRequest, ConfirmDeviceResponse, SignInDeviceRequest, SignInDeviceResponse } from "./devices.ts";
 import { OpenDirectRequest, OpenDirectResponse, OpenGroupRequest, OpenGroupResponse } from "./direct.ts";
 import {
   DownloadRequest,
@@ -116,6 +136,20 @@ import {
   SetLinkPreviewsRequest,
   SetLinkPreviewsResponse,
 } from "./link_previews.ts";
+import {
+  ForgotPasswordRequest,
+  ForgotPasswordResponse,
+  MailLinkRequest,
+  MailLinkResponse,
+  SetDigestRequest,
+  SetDigestResponse,
+  SetEmailRequest,
+  SetEmailResponse,
+  SetOwnEmailRequest,
+  SetOwnEmailResponse,
+  TestMailRequest,
+  TestMailResponse,
+} from "./mail.ts";
 import {
   InviteMemberRequest,
   InviteMemberResponse,
@@ -193,6 +227,7 @@ import {
   SetProfileDetailsRequest,
   SetProfileDetailsResponse,
 } from "./profile.ts";
+import { SetScimTokenRequest, SetScimTokenResponse } from "./provisioning.ts";
 import {
   CreatePushKeyRequest,
   CreatePushKeyResponse,
@@ -211,6 +246,7 @@ import {
   SetRegistrationResponse,
 } from "./registration.ts";
 import { ListRoomEventsRequest, ListRoomEventsResponse } from "./room_events.ts";
+import { SetRoomRulesRequest, SetRoomRulesResponse } from "./room_rules.ts";
 import {
   CreateRoomRequest,
   CreateRoomResponse,
@@ -223,6 +259,12 @@ import {
 } from "./rooms.ts";
 import { ListSavedRequest, ListSavedResponse, SaveMessageRequest, SaveMessageResponse } from "./saved.ts";
 import { SearchRequest, SearchResponse } from "./search.ts";
+import {
+  AddSecondFactorRequest,
+  AddSecondFactorResponse,
+  RemoveSecondFactorRequest,
+  RemoveSecondFactorResponse,
+} from "./second_factor.ts";
 import { ClientFrame, ServerFrame } from "./session.ts";
 import {
   CloseConversationRequest,
@@ -242,7 +284,16 @@ import {
   RevokeSessionRequest,
   RevokeSessionResponse,
 } from "./sign_ins.ts";
+import {
+  BeginSignOnRequest,
+  BeginSignOnResponse,
+  FinishSignOnRequest,
+  FinishSignOnResponse,
+  LinkProviderRequest,
+  LinkProviderResponse,
+} from "./sign_on.ts";
 import { SetStatusRequest, SetStatusResponse } from "./status.ts";
+import { GetTeamRequest, GetTeamResponse, UpdateTeamRequest, UpdateTeamResponse } from "./team.ts";
 import {
   FollowThreadRequest,
   FollowThreadResponse,
@@ -252,6 +303,16 @@ import {
   ThreadResponse,
 } from "./threads.ts";
 import { MarkReadRequest, MarkReadResponse, UnreadRequest, UnreadResponse } from "./unread.ts";
+import {
+  DeleteUserGroupRequest,
+  DeleteUserGroupResponse,
+  ListUserGroupMembersRequest,
+  ListUserGroupMembersResponse,
+  ListUserGroupsRequest,
+  ListUserGroupsResponse,
+  SaveUserGroupRequest,
+  SaveUserGroupResponse,
+} from "./user_groups.ts";
 
 /**
  * The chat API, served by every node. Send the token as `authorization: Bearer <token>`. Errors are
@@ -389,6 +450,46 @@ export const ChatService = {
       Buffer.from(TransferOwnershipResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): TransferOwnershipResponse => TransferOwnershipResponse.decode(value),
   },
+  setAccountRole: {
+    path: "/parley.v1.Chat/SetAccountRole" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetAccountRoleRequest): Buffer =>
+      Buffer.from(SetAccountRoleRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetAccountRoleRequest => SetAccountRoleRequest.decode(value),
+    responseSerialize: (value: SetAccountRoleResponse): Buffer =>
+      Buffer.from(SetAccountRoleResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetAccountRoleResponse => SetAccountRoleResponse.decode(value),
+  },
+  renameAccount: {
+    path: "/parley.v1.Chat/RenameAccount" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RenameAccountRequest): Buffer => Buffer.from(RenameAccountRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RenameAccountRequest => RenameAccountRequest.decode(value),
+    responseSerialize: (value: RenameAccountResponse): Buffer =>
+      Buffer.from(RenameAccountResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RenameAccountResponse => RenameAccountResponse.decode(value),
+  },
+  removeAccount: {
+    path: "/parley.v1.Chat/RemoveAccount" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RemoveAccountRequest): Buffer => Buffer.from(RemoveAccountRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RemoveAccountRequest => RemoveAccountRequest.decode(value),
+    responseSerialize: (value: RemoveAccountResponse): Buffer =>
+      Buffer.from(RemoveAccountResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RemoveAccountResponse => RemoveAccountResponse.decode(value),
+  },
+  resetAccess: {
+    path: "/parley.v1.Chat/ResetAccess" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ResetAccessRequest): Buffer => Buffer.from(ResetAccessRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ResetAccessRequest => ResetAccessRequest.decode(value),
+    responseSerialize: (value: ResetAccessResponse): Buffer => Buffer.from(ResetAccessResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ResetAccessResponse => ResetAccessResponse.decode(value),
+  },
   listCommands: {
     path: "/parley.v1.Chat/ListCommands" as const,
     requestStream: false as const,
@@ -416,6 +517,15 @@ export const ChatService = {
     requestDeserialize: (value: Buffer): ClickRequest => ClickRequest.decode(value),
     responseSerialize: (value: ClickResponse): Buffer => Buffer.from(ClickResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ClickResponse => ClickResponse.decode(value),
+  },
+  listAudit: {
+    path: "/parley.v1.Chat/ListAudit" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListAuditRequest): Buffer => Buffer.from(ListAuditRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListAuditRequest => ListAuditRequest.decode(value),
+    responseSerialize: (value: ListAuditResponse): Buffer => Buffer.from(ListAuditResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListAuditResponse => ListAuditResponse.decode(value),
   },
   setAvatar: {
     path: "/parley.v1.Chat/SetAvatar" as const,
@@ -521,6 +631,45 @@ export const ChatService = {
     responseSerialize: (value: ListBotsResponse): Buffer => Buffer.from(ListBotsResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListBotsResponse => ListBotsResponse.decode(value),
   },
+  getOwnPerson: {
+    path: "/parley.v1.Chat/GetOwnPerson" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: GetOwnPersonRequest): Buffer => Buffer.from(GetOwnPersonRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetOwnPersonRequest => GetOwnPersonRequest.decode(value),
+    responseSerialize: (value: GetOwnPersonResponse): Buffer =>
+      Buffer.from(GetOwnPersonResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): GetOwnPersonResponse => GetOwnPersonResponse.decode(value),
+  },
+  listPeople: {
+    path: "/parley.v1.Chat/ListPeople" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListPeopleRequest): Buffer => Buffer.from(ListPeopleRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListPeopleRequest => ListPeopleRequest.decode(value),
+    responseSerialize: (value: ListPeopleResponse): Buffer => Buffer.from(ListPeopleResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListPeopleResponse => ListPeopleResponse.decode(value),
+  },
+  listPublicRooms: {
+    path: "/parley.v1.Chat/ListPublicRooms" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListPublicRoomsRequest): Buffer =>
+      Buffer.from(ListPublicRoomsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListPublicRoomsRequest => ListPublicRoomsRequest.decode(value),
+    responseSerialize: (value: ListPublicRoomsResponse): Buffer =>
+      Buffer.from(ListPublicRoomsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListPublicRoomsResponse => ListPublicRoomsResponse.decode(value),
+  },
+  getOverview: {
+    path: "/parley.v1.Chat/GetOverview" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: GetOverviewRequest): Buffer => Buffer.from(GetOverviewRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetOverviewRequest => GetOverviewRequest.decode(value),
+    responseSerialize: (value: GetOverviewResponse): Buffer => Buffer.from(GetOverviewResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): GetOverviewResponse => GetOverviewResponse.decode(value),
+  },
   findMessageAt: {
     path: "/parley.v1.Chat/FindMessageAt" as const,
     requestStream: false as const,
@@ -530,6 +679,26 @@ export const ChatService = {
     responseSerialize: (value: FindMessageAtResponse): Buffer =>
       Buffer.from(FindMessageAtResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): FindMessageAtResponse => FindMessageAtResponse.decode(value),
+  },
+  signInDevice: {
+    path: "/parley.v1.Chat/SignInDevice" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SignInDeviceRequest): Buffer => Buffer.from(SignInDeviceRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SignInDeviceRequest => SignInDeviceRequest.decode(value),
+    responseSerialize: (value: SignInDeviceResponse): Buffer =>
+      Buffer.from(SignInDeviceResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SignInDeviceResponse => SignInDeviceResponse.decode(value),
+  },
+  confirmDevice: {
+    path: "/parley.v1.Chat/ConfirmDevice" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ConfirmDeviceRequest): Buffer => Buffer.from(ConfirmDeviceRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ConfirmDeviceRequest => ConfirmDeviceRequest.decode(value),
+    responseSerialize: (value: ConfirmDeviceResponse): Buffer =>
+      Buffer.from(ConfirmDeviceResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ConfirmDeviceResponse => ConfirmDeviceResponse.decode(value),
   },
   openDirect: {
     path: "/parley.v1.Chat/OpenDirect" as const,
@@ -697,6 +866,62 @@ export const ChatService = {
     responseSerialize: (value: RemoveLinkPreviewsResponse): Buffer =>
       Buffer.from(RemoveLinkPreviewsResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): RemoveLinkPreviewsResponse => RemoveLinkPreviewsResponse.decode(value),
+  },
+  setOwnEmail: {
+    path: "/parley.v1.Chat/SetOwnEmail" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetOwnEmailRequest): Buffer => Buffer.from(SetOwnEmailRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetOwnEmailRequest => SetOwnEmailRequest.decode(value),
+    responseSerialize: (value: SetOwnEmailResponse): Buffer => Buffer.from(SetOwnEmailResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetOwnEmailResponse => SetOwnEmailResponse.decode(value),
+  },
+  setEmail: {
+    path: "/parley.v1.Chat/SetEmail" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetEmailRequest): Buffer => Buffer.from(SetEmailRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetEmailRequest => SetEmailRequest.decode(value),
+    responseSerialize: (value: SetEmailResponse): Buffer => Buffer.from(SetEmailResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetEmailResponse => SetEmailResponse.decode(value),
+  },
+  setDigest: {
+    path: "/parley.v1.Chat/SetDigest" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetDigestRequest): Buffer => Buffer.from(SetDigestRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetDigestRequest => SetDigestRequest.decode(value),
+    responseSerialize: (value: SetDigestResponse): Buffer => Buffer.from(SetDigestResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetDigestResponse => SetDigestResponse.decode(value),
+  },
+  mailLink: {
+    path: "/parley.v1.Chat/MailLink" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: MailLinkRequest): Buffer => Buffer.from(MailLinkRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): MailLinkRequest => MailLinkRequest.decode(value),
+    responseSerialize: (value: MailLinkResponse): Buffer => Buffer.from(MailLinkResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): MailLinkResponse => MailLinkResponse.decode(value),
+  },
+  forgotPassword: {
+    path: "/parley.v1.Chat/ForgotPassword" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ForgotPasswordRequest): Buffer =>
+      Buffer.from(ForgotPasswordRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ForgotPasswordRequest => ForgotPasswordRequest.decode(value),
+    responseSerialize: (value: ForgotPasswordResponse): Buffer =>
+      Buffer.from(ForgotPasswordResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ForgotPasswordResponse => ForgotPasswordResponse.decode(value),
+  },
+  testMail: {
+    path: "/parley.v1.Chat/TestMail" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: TestMailRequest): Buffer => Buffer.from(TestMailRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): TestMailRequest => TestMailRequest.decode(value),
+    responseSerialize: (value: TestMailResponse): Buffer => Buffer.from(TestMailResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): TestMailResponse => TestMailResponse.decode(value),
   },
   joinRoom: {
     path: "/parley.v1.Chat/JoinRoom" as const,
@@ -994,6 +1219,16 @@ export const ChatService = {
       Buffer.from(GetProfileDetailsResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): GetProfileDetailsResponse => GetProfileDetailsResponse.decode(value),
   },
+  setScimToken: {
+    path: "/parley.v1.Chat/SetScimToken" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetScimTokenRequest): Buffer => Buffer.from(SetScimTokenRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetScimTokenRequest => SetScimTokenRequest.decode(value),
+    responseSerialize: (value: SetScimTokenResponse): Buffer =>
+      Buffer.from(SetScimTokenResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetScimTokenResponse => SetScimTokenResponse.decode(value),
+  },
   getPush: {
     path: "/parley.v1.Chat/GetPush" as const,
     requestStream: false as const,
@@ -1073,6 +1308,16 @@ export const ChatService = {
       Buffer.from(ListRoomEventsResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListRoomEventsResponse => ListRoomEventsResponse.decode(value),
   },
+  setRoomRules: {
+    path: "/parley.v1.Chat/SetRoomRules" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetRoomRulesRequest): Buffer => Buffer.from(SetRoomRulesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetRoomRulesRequest => SetRoomRulesRequest.decode(value),
+    responseSerialize: (value: SetRoomRulesResponse): Buffer =>
+      Buffer.from(SetRoomRulesResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetRoomRulesResponse => SetRoomRulesResponse.decode(value),
+  },
   createRoom: {
     path: "/parley.v1.Chat/CreateRoom" as const,
     requestStream: false as const,
@@ -1135,6 +1380,28 @@ export const ChatService = {
     requestDeserialize: (value: Buffer): SearchRequest => SearchRequest.decode(value),
     responseSerialize: (value: SearchResponse): Buffer => Buffer.from(SearchResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SearchResponse => SearchResponse.decode(value),
+  },
+  addSecondFactor: {
+    path: "/parley.v1.Chat/AddSecondFactor" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: AddSecondFactorRequest): Buffer =>
+      Buffer.from(AddSecondFactorRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): AddSecondFactorRequest => AddSecondFactorRequest.decode(value),
+    responseSerialize: (value: AddSecondFactorResponse): Buffer =>
+      Buffer.from(AddSecondFactorResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): AddSecondFactorResponse => AddSecondFactorResponse.decode(value),
+  },
+  removeSecondFactor: {
+    path: "/parley.v1.Chat/RemoveSecondFactor" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RemoveSecondFactorRequest): Buffer =>
+      Buffer.from(RemoveSecondFactorRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RemoveSecondFactorRequest => RemoveSecondFactorRequest.decode(value),
+    responseSerialize: (value: RemoveSecondFactorResponse): Buffer =>
+      Buffer.from(RemoveSecondFactorResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RemoveSecondFactorResponse => RemoveSecondFactorResponse.decode(value),
   },
   updateSidebar: {
     path: "/parley.v1.Chat/UpdateSidebar" as const,
@@ -1204,6 +1471,35 @@ export const ChatService = {
       Buffer.from(RevokeSessionResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): RevokeSessionResponse => RevokeSessionResponse.decode(value),
   },
+  beginSignOn: {
+    path: "/parley.v1.Chat/BeginSignOn" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: BeginSignOnRequest): Buffer => Buffer.from(BeginSignOnRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): BeginSignOnRequest => BeginSignOnRequest.decode(value),
+    responseSerialize: (value: BeginSignOnResponse): Buffer => Buffer.from(BeginSignOnResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): BeginSignOnResponse => BeginSignOnResponse.decode(value),
+  },
+  finishSignOn: {
+    path: "/parley.v1.Chat/FinishSignOn" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: FinishSignOnRequest): Buffer => Buffer.from(FinishSignOnRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): FinishSignOnRequest => FinishSignOnRequest.decode(value),
+    responseSerialize: (value: FinishSignOnResponse): Buffer =>
+      Buffer.from(FinishSignOnResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): FinishSignOnResponse => FinishSignOnResponse.decode(value),
+  },
+  linkProvider: {
+    path: "/parley.v1.Chat/LinkProvider" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: LinkProviderRequest): Buffer => Buffer.from(LinkProviderRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): LinkProviderRequest => LinkProviderRequest.decode(value),
+    responseSerialize: (value: LinkProviderResponse): Buffer =>
+      Buffer.from(LinkProviderResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): LinkProviderResponse => LinkProviderResponse.decode(value),
+  },
   setStatus: {
     path: "/parley.v1.Chat/SetStatus" as const,
     requestStream: false as const,
@@ -1212,6 +1508,24 @@ export const ChatService = {
     requestDeserialize: (value: Buffer): SetStatusRequest => SetStatusRequest.decode(value),
     responseSerialize: (value: SetStatusResponse): Buffer => Buffer.from(SetStatusResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SetStatusResponse => SetStatusResponse.decode(value),
+  },
+  getTeam: {
+    path: "/parley.v1.Chat/GetTeam" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: GetTeamRequest): Buffer => Buffer.from(GetTeamRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetTeamRequest => GetTeamRequest.decode(value),
+    responseSerialize: (value: GetTeamResponse): Buffer => Buffer.from(GetTeamResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): GetTeamResponse => GetTeamResponse.decode(value),
+  },
+  updateTeam: {
+    path: "/parley.v1.Chat/UpdateTeam" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: UpdateTeamRequest): Buffer => Buffer.from(UpdateTeamRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): UpdateTeamRequest => UpdateTeamRequest.decode(value),
+    responseSerialize: (value: UpdateTeamResponse): Buffer => Buffer.from(UpdateTeamResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): UpdateTeamResponse => UpdateTeamResponse.decode(value),
   },
   thread: {
     path: "/parley.v1.Chat/Thread" as const,
@@ -1261,6 +1575,49 @@ export const ChatService = {
     responseSerialize: (value: UnreadResponse): Buffer => Buffer.from(UnreadResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): UnreadResponse => UnreadResponse.decode(value),
   },
+  saveUserGroup: {
+    path: "/parley.v1.Chat/SaveUserGroup" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SaveUserGroupRequest): Buffer => Buffer.from(SaveUserGroupRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SaveUserGroupRequest => SaveUserGroupRequest.decode(value),
+    responseSerialize: (value: SaveUserGroupResponse): Buffer =>
+      Buffer.from(SaveUserGroupResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SaveUserGroupResponse => SaveUserGroupResponse.decode(value),
+  },
+  deleteUserGroup: {
+    path: "/parley.v1.Chat/DeleteUserGroup" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: DeleteUserGroupRequest): Buffer =>
+      Buffer.from(DeleteUserGroupRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): DeleteUserGroupRequest => DeleteUserGroupRequest.decode(value),
+    responseSerialize: (value: DeleteUserGroupResponse): Buffer =>
+      Buffer.from(DeleteUserGroupResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): DeleteUserGroupResponse => DeleteUserGroupResponse.decode(value),
+  },
+  listUserGroups: {
+    path: "/parley.v1.Chat/ListUserGroups" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListUserGroupsRequest): Buffer =>
+      Buffer.from(ListUserGroupsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListUserGroupsRequest => ListUserGroupsRequest.decode(value),
+    responseSerialize: (value: ListUserGroupsResponse): Buffer =>
+      Buffer.from(ListUserGroupsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListUserGroupsResponse => ListUserGroupsResponse.decode(value),
+  },
+  listUserGroupMembers: {
+    path: "/parley.v1.Chat/ListUserGroupMembers" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListUserGroupMembersRequest): Buffer =>
+      Buffer.from(ListUserGroupMembersRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListUserGroupMembersRequest => ListUserGroupMembersRequest.decode(value),
+    responseSerialize: (value: ListUserGroupMembersResponse): Buffer =>
+      Buffer.from(ListUserGroupMembersResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListUserGroupMembersResponse => ListUserGroupMembersResponse.decode(value),
+  },
 } as const;
 
 export interface ChatServer extends UntypedServiceImplementation {
@@ -1278,9 +1635,14 @@ export interface ChatServer extends UntypedServiceImplementation {
   createAccount: handleUnaryCall<CreateAccountRequest, CreateAccountResponse>;
   setAccountActive: handleUnaryCall<SetAccountActiveRequest, SetAccountActiveResponse>;
   transferOwnership: handleUnaryCall<TransferOwnershipRequest, TransferOwnershipResponse>;
+  setAccountRole: handleUnaryCall<SetAccountRoleRequest, SetAccountRoleResponse>;
+  renameAccount: handleUnaryCall<RenameAccountRequest, RenameAccountResponse>;
+  removeAccount: handleUnaryCall<RemoveAccountRequest, RemoveAccountResponse>;
+  resetAccess: handleUnaryCall<ResetAccessRequest, ResetAccessResponse>;
   listCommands: handleUnaryCall<ListCommandsRequest, ListCommandsResponse>;
   runCommand: handleUnaryCall<RunCommandRequest, RunCommandResponse>;
   click: handleUnaryCall<ClickRequest, ClickResponse>;
+  listAudit: handleUnaryCall<ListAuditRequest, ListAuditResponse>;
   setAvatar: handleUnaryCall<SetAvatarRequest, SetAvatarResponse>;
   getAvatar: handleUnaryCall<GetAvatarRequest, GetAvatarResponse>;
   block: handleUnaryCall<BlockRequest, BlockResponse>;
@@ -1292,7 +1654,13 @@ export interface ChatServer extends UntypedServiceImplementation {
   updateBot: handleUnaryCall<UpdateBotRequest, UpdateBotResponse>;
   deleteBot: handleUnaryCall<DeleteBotRequest, DeleteBotResponse>;
   listBots: handleUnaryCall<ListBotsRequest, ListBotsResponse>;
+  getOwnPerson: handleUnaryCall<GetOwnPersonRequest, GetOwnPersonResponse>;
+  listPeople: handleUnaryCall<ListPeopleRequest, ListPeopleResponse>;
+  listPublicRooms: handleUnaryCall<ListPublicRoomsRequest, ListPublicRoomsResponse>;
+  getOverview: handleUnaryCall<GetOverviewRequest, GetOverviewResponse>;
   findMessageAt: handleUnaryCall<FindMessageAtRequest, FindMessageAtResponse>;
+  signInDevice: handleUnaryCall<SignInDeviceRequest, SignInDeviceResponse>;
+  confirmDevice: handleUnaryCall<ConfirmDeviceRequest, ConfirmDeviceResponse>;
   openDirect: handleUnaryCall<OpenDirectRequest, OpenDirectResponse>;
   openGroup: handleUnaryCall<OpenGroupRequest, OpenGroupResponse>;
   upload: handleUnaryCall<UploadRequest, UploadResponse>;
@@ -1310,6 +1678,12 @@ export interface ChatServer extends UntypedServiceImplementation {
   setLinkPreviews: handleUnaryCall<SetLinkPreviewsRequest, SetLinkPreviewsResponse>;
   getLinkPreviews: handleUnaryCall<GetLinkPreviewsRequest, GetLinkPreviewsResponse>;
   removeLinkPreviews: handleUnaryCall<RemoveLinkPreviewsRequest, RemoveLinkPreviewsResponse>;
+  setOwnEmail: handleUnaryCall<SetOwnEmailRequest, SetOwnEmailResponse>;
+  setEmail: handleUnaryCall<SetEmailRequest, SetEmailResponse>;
+  setDigest: handleUnaryCall<SetDigestRequest, SetDigestResponse>;
+  mailLink: handleUnaryCall<MailLinkRequest, MailLinkResponse>;
+  forgotPassword: handleUnaryCall<ForgotPasswordRequest, ForgotPasswordResponse>;
+  testMail: handleUnaryCall<TestMailRequest, TestMailResponse>;
   joinRoom: handleUnaryCall<JoinRoomRequest, JoinRoomResponse>;
   leaveRoom: handleUnaryCall<LeaveRoomRequest, LeaveRoomResponse>;
   inviteMember: handleUnaryCall<InviteMemberRequest, InviteMemberResponse>;
@@ -1340,6 +1714,7 @@ export interface ChatServer extends UntypedServiceImplementation {
   setReadReceipts: handleUnaryCall<SetReadReceiptsRequest, SetReadReceiptsResponse>;
   setProfileDetails: handleUnaryCall<SetProfileDetailsRequest, SetProfileDetailsResponse>;
   getProfileDetails: handleUnaryCall<GetProfileDetailsRequest, GetProfileDetailsResponse>;
+  setScimToken: handleUnaryCall<SetScimTokenRequest, SetScimTokenResponse>;
   getPush: handleUnaryCall<GetPushRequest, GetPushResponse>;
   createPushKey: handleUnaryCall<CreatePushKeyRequest, CreatePushKeyResponse>;
   setPush: handleUnaryCall<SetPushRequest, SetPushResponse>;
@@ -1348,6 +1723,7 @@ export interface ChatServer extends UntypedServiceImplementation {
   getRegistration: handleUnaryCall<GetRegistrationRequest, GetRegistrationResponse>;
   setRegistration: handleUnaryCall<SetRegistrationRequest, SetRegistrationResponse>;
   listRoomEvents: handleUnaryCall<ListRoomEventsRequest, ListRoomEventsResponse>;
+  setRoomRules: handleUnaryCall<SetRoomRulesRequest, SetRoomRulesResponse>;
   createRoom: handleUnaryCall<CreateRoomRequest, CreateRoomResponse>;
   updateRoom: handleUnaryCall<UpdateRoomRequest, UpdateRoomResponse>;
   deleteRoom: handleUnaryCall<DeleteRoomRequest, DeleteRoomResponse>;
@@ -1355,6 +1731,8 @@ export interface ChatServer extends UntypedServiceImplementation {
   saveMessage: handleUnaryCall<SaveMessageRequest, SaveMessageResponse>;
   listSaved: handleUnaryCall<ListSavedRequest, ListSavedResponse>;
   search: handleUnaryCall<SearchRequest, SearchResponse>;
+  addSecondFactor: handleUnaryCall<AddSecondFactorRequest, AddSecondFactorResponse>;
+  removeSecondFactor: handleUnaryCall<RemoveSecondFactorRequest, RemoveSecondFactorResponse>;
   updateSidebar: handleUnaryCall<UpdateSidebarRequest, UpdateSidebarResponse>;
   closeConversation: handleUnaryCall<CloseConversationRequest, CloseConversationResponse>;
   getSidebar: handleUnaryCall<GetSidebarRequest, GetSidebarResponse>;
@@ -1362,12 +1740,21 @@ export interface ChatServer extends UntypedServiceImplementation {
   logout: handleUnaryCall<LogoutRequest, LogoutResponse>;
   listSessions: handleUnaryCall<ListSessionsRequest, ListSessionsResponse>;
   revokeSession: handleUnaryCall<RevokeSessionRequest, RevokeSessionResponse>;
+  beginSignOn: handleUnaryCall<BeginSignOnRequest, BeginSignOnResponse>;
+  finishSignOn: handleUnaryCall<FinishSignOnRequest, FinishSignOnResponse>;
+  linkProvider: handleUnaryCall<LinkProviderRequest, LinkProviderResponse>;
   setStatus: handleUnaryCall<SetStatusRequest, SetStatusResponse>;
+  getTeam: handleUnaryCall<GetTeamRequest, GetTeamResponse>;
+  updateTeam: handleUnaryCall<UpdateTeamRequest, UpdateTeamResponse>;
   thread: handleUnaryCall<ThreadRequest, ThreadResponse>;
   followThread: handleUnaryCall<FollowThreadRequest, FollowThreadResponse>;
   markThreadUnread: handleUnaryCall<MarkThreadUnreadRequest, MarkThreadUnreadResponse>;
   markRead: handleUnaryCall<MarkReadRequest, MarkReadResponse>;
   unread: handleUnaryCall<UnreadRequest, UnreadResponse>;
+  saveUserGroup: handleUnaryCall<SaveUserGroupRequest, SaveUserGroupResponse>;
+  deleteUserGroup: handleUnaryCall<DeleteUserGroupRequest, DeleteUserGroupResponse>;
+  listUserGroups: handleUnaryCall<ListUserGroupsRequest, ListUserGroupsResponse>;
+  listUserGroupMembers: handleUnaryCall<ListUserGroupMembersRequest, ListUserGroupMembersResponse>;
 }
 
 export interface ChatClient extends Client {
@@ -1546,6 +1933,66 @@ export interface ChatClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: TransferOwnershipResponse) => void,
   ): ClientUnaryCall;
+  setAccountRole(
+    request: SetAccountRoleRequest,
+    callback: (error: ServiceError | null, response: SetAccountRoleResponse) => void,
+  ): ClientUnaryCall;
+  setAccountRole(
+    request: SetAccountRoleRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetAccountRoleResponse) => void,
+  ): ClientUnaryCall;
+  setAccountRole(
+    request: SetAccountRoleRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetAccountRoleResponse) => void,
+  ): ClientUnaryCall;
+  renameAccount(
+    request: RenameAccountRequest,
+    callback: (error: ServiceError | null, response: RenameAccountResponse) => void,
+  ): ClientUnaryCall;
+  renameAccount(
+    request: RenameAccountRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RenameAccountResponse) => void,
+  ): ClientUnaryCall;
+  renameAccount(
+    request: RenameAccountRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RenameAccountResponse) => void,
+  ): ClientUnaryCall;
+  removeAccount(
+    request: RemoveAccountRequest,
+    callback: (error: ServiceError | null, response: RemoveAccountResponse) => void,
+  ): ClientUnaryCall;
+  removeAccount(
+    request: RemoveAccountRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RemoveAccountResponse) => void,
+  ): ClientUnaryCall;
+  removeAccount(
+    request: RemoveAccountRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RemoveAccountResponse) => void,
+  ): ClientUnaryCall;
+  resetAccess(
+    request: ResetAccessRequest,
+    callback: (error: ServiceError | null, response: ResetAccessResponse) => void,
+  ): ClientUnaryCall;
+  resetAccess(
+    request: ResetAccessRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ResetAccessResponse) => void,
+  ): ClientUnaryCall;
+  resetAccess(
+    request: ResetAccessRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ResetAccessResponse) => void,
+  ): ClientUnaryCall;
   listCommands(
     request: ListCommandsRequest,
     callback: (error: ServiceError | null, response: ListCommandsResponse) => void,
@@ -1590,6 +2037,21 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ClickResponse) => void,
+  ): ClientUnaryCall;
+  listAudit(
+    request: ListAuditRequest,
+    callback: (error: ServiceError | null, response: ListAuditResponse) => void,
+  ): ClientUnaryCall;
+  listAudit(
+    request: ListAuditRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListAuditResponse) => void,
+  ): ClientUnaryCall;
+  listAudit(
+    request: ListAuditRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListAuditResponse) => void,
   ): ClientUnaryCall;
   setAvatar(
     request: SetAvatarRequest,
@@ -1756,6 +2218,66 @@ export interface ChatClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ListBotsResponse) => void,
   ): ClientUnaryCall;
+  getOwnPerson(
+    request: GetOwnPersonRequest,
+    callback: (error: ServiceError | null, response: GetOwnPersonResponse) => void,
+  ): ClientUnaryCall;
+  getOwnPerson(
+    request: GetOwnPersonRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: GetOwnPersonResponse) => void,
+  ): ClientUnaryCall;
+  getOwnPerson(
+    request: GetOwnPersonRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: GetOwnPersonResponse) => void,
+  ): ClientUnaryCall;
+  listPeople(
+    request: ListPeopleRequest,
+    callback: (error: ServiceError | null, response: ListPeopleResponse) => void,
+  ): ClientUnaryCall;
+  listPeople(
+    request: ListPeopleRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListPeopleResponse) => void,
+  ): ClientUnaryCall;
+  listPeople(
+    request: ListPeopleRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListPeopleResponse) => void,
+  ): ClientUnaryCall;
+  listPublicRooms(
+    request: ListPublicRoomsRequest,
+    callback: (error: ServiceError | null, response: ListPublicRoomsResponse) => void,
+  ): ClientUnaryCall;
+  listPublicRooms(
+    request: ListPublicRoomsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListPublicRoomsResponse) => void,
+  ): ClientUnaryCall;
+  listPublicRooms(
+    request: ListPublicRoomsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListPublicRoomsResponse) => void,
+  ): ClientUnaryCall;
+  getOverview(
+    request: GetOverviewRequest,
+    callback: (error: ServiceError | null, response: GetOverviewResponse) => void,
+  ): ClientUnaryCall;
+  getOverview(
+    request: GetOverviewRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: GetOverviewResponse) => void,
+  ): ClientUnaryCall;
+  getOverview(
+    request: GetOverviewRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: GetOverviewResponse) => void,
+  ): ClientUnaryCall;
   findMessageAt(
     request: FindMessageAtRequest,
     callback: (error: ServiceError | null, response: FindMessageAtResponse) => void,
@@ -1770,6 +2292,36 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: FindMessageAtResponse) => void,
+  ): ClientUnaryCall;
+  signInDevice(
+    request: SignInDeviceRequest,
+    callback: (error: ServiceError | null, response: SignInDeviceResponse) => void,
+  ): ClientUnaryCall;
+  signInDevice(
+    request: SignInDeviceRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SignInDeviceResponse) => void,
+  ): ClientUnaryCall;
+  signInDevice(
+    request: SignInDeviceRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SignInDeviceResponse) => void,
+  ): ClientUnaryCall;
+  confirmDevice(
+    request: ConfirmDeviceRequest,
+    callback: (error: ServiceError | null, response: ConfirmDeviceResponse) => void,
+  ): ClientUnaryCall;
+  confirmDevice(
+    request: ConfirmDeviceRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ConfirmDeviceResponse) => void,
+  ): ClientUnaryCall;
+  confirmDevice(
+    request: ConfirmDeviceRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ConfirmDeviceResponse) => void,
   ): ClientUnaryCall;
   openDirect(
     request: OpenDirectRequest,
@@ -2025,6 +2577,96 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: RemoveLinkPreviewsResponse) => void,
+  ): ClientUnaryCall;
+  setOwnEmail(
+    request: SetOwnEmailRequest,
+    callback: (error: ServiceError | null, response: SetOwnEmailResponse) => void,
+  ): ClientUnaryCall;
+  setOwnEmail(
+    request: SetOwnEmailRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetOwnEmailResponse) => void,
+  ): ClientUnaryCall;
+  setOwnEmail(
+    request: SetOwnEmailRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetOwnEmailResponse) => void,
+  ): ClientUnaryCall;
+  setEmail(
+    request: SetEmailRequest,
+    callback: (error: ServiceError | null, response: SetEmailResponse) => void,
+  ): ClientUnaryCall;
+  setEmail(
+    request: SetEmailRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetEmailResponse) => void,
+  ): ClientUnaryCall;
+  setEmail(
+    request: SetEmailRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetEmailResponse) => void,
+  ): ClientUnaryCall;
+  setDigest(
+    request: SetDigestRequest,
+    callback: (error: ServiceError | null, response: SetDigestResponse) => void,
+  ): ClientUnaryCall;
+  setDigest(
+    request: SetDigestRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetDigestResponse) => void,
+  ): ClientUnaryCall;
+  setDigest(
+    request: SetDigestRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetDigestResponse) => void,
+  ): ClientUnaryCall;
+  mailLink(
+    request: MailLinkRequest,
+    callback: (error: ServiceError | null, response: MailLinkResponse) => void,
+  ): ClientUnaryCall;
+  mailLink(
+    request: MailLinkRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: MailLinkResponse) => void,
+  ): ClientUnaryCall;
+  mailLink(
+    request: MailLinkRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: MailLinkResponse) => void,
+  ): ClientUnaryCall;
+  forgotPassword(
+    request: ForgotPasswordRequest,
+    callback: (error: ServiceError | null, response: ForgotPasswordResponse) => void,
+  ): ClientUnaryCall;
+  forgotPassword(
+    request: ForgotPasswordRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ForgotPasswordResponse) => void,
+  ): ClientUnaryCall;
+  forgotPassword(
+    request: ForgotPasswordRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ForgotPasswordResponse) => void,
+  ): ClientUnaryCall;
+  testMail(
+    request: TestMailRequest,
+    callback: (error: ServiceError | null, response: TestMailResponse) => void,
+  ): ClientUnaryCall;
+  testMail(
+    request: TestMailRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: TestMailResponse) => void,
+  ): ClientUnaryCall;
+  testMail(
+    request: TestMailRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: TestMailResponse) => void,
   ): ClientUnaryCall;
   joinRoom(
     request: JoinRoomRequest,
@@ -2464,6 +3106,21 @@ export interface ChatClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: GetProfileDetailsResponse) => void,
   ): ClientUnaryCall;
+  setScimToken(
+    request: SetScimTokenRequest,
+    callback: (error: ServiceError | null, response: SetScimTokenResponse) => void,
+  ): ClientUnaryCall;
+  setScimToken(
+    request: SetScimTokenRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetScimTokenResponse) => void,
+  ): ClientUnaryCall;
+  setScimToken(
+    request: SetScimTokenRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetScimTokenResponse) => void,
+  ): ClientUnaryCall;
   getPush(
     request: GetPushRequest,
     callback: (error: ServiceError | null, response: GetPushResponse) => void,
@@ -2584,6 +3241,21 @@ export interface ChatClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ListRoomEventsResponse) => void,
   ): ClientUnaryCall;
+  setRoomRules(
+    request: SetRoomRulesRequest,
+    callback: (error: ServiceError | null, response: SetRoomRulesResponse) => void,
+  ): ClientUnaryCall;
+  setRoomRules(
+    request: SetRoomRulesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetRoomRulesResponse) => void,
+  ): ClientUnaryCall;
+  setRoomRules(
+    request: SetRoomRulesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetRoomRulesResponse) => void,
+  ): ClientUnaryCall;
   createRoom(
     request: CreateRoomRequest,
     callback: (error: ServiceError | null, response: CreateRoomResponse) => void,
@@ -2688,6 +3360,36 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SearchResponse) => void,
+  ): ClientUnaryCall;
+  addSecondFactor(
+    request: AddSecondFactorRequest,
+    callback: (error: ServiceError | null, response: AddSecondFactorResponse) => void,
+  ): ClientUnaryCall;
+  addSecondFactor(
+    request: AddSecondFactorRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: AddSecondFactorResponse) => void,
+  ): ClientUnaryCall;
+  addSecondFactor(
+    request: AddSecondFactorRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: AddSecondFactorResponse) => void,
+  ): ClientUnaryCall;
+  removeSecondFactor(
+    request: RemoveSecondFactorRequest,
+    callback: (error: ServiceError | null, response: RemoveSecondFactorResponse) => void,
+  ): ClientUnaryCall;
+  removeSecondFactor(
+    request: RemoveSecondFactorRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RemoveSecondFactorResponse) => void,
+  ): ClientUnaryCall;
+  removeSecondFactor(
+    request: RemoveSecondFactorRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RemoveSecondFactorResponse) => void,
   ): ClientUnaryCall;
   updateSidebar(
     request: UpdateSidebarRequest,
@@ -2794,6 +3496,51 @@ export interface ChatClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: RevokeSessionResponse) => void,
   ): ClientUnaryCall;
+  beginSignOn(
+    request: BeginSignOnRequest,
+    callback: (error: ServiceError | null, response: BeginSignOnResponse) => void,
+  ): ClientUnaryCall;
+  beginSignOn(
+    request: BeginSignOnRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: BeginSignOnResponse) => void,
+  ): ClientUnaryCall;
+  beginSignOn(
+    request: BeginSignOnRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: BeginSignOnResponse) => void,
+  ): ClientUnaryCall;
+  finishSignOn(
+    request: FinishSignOnRequest,
+    callback: (error: ServiceError | null, response: FinishSignOnResponse) => void,
+  ): ClientUnaryCall;
+  finishSignOn(
+    request: FinishSignOnRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: FinishSignOnResponse) => void,
+  ): ClientUnaryCall;
+  finishSignOn(
+    request: FinishSignOnRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: FinishSignOnResponse) => void,
+  ): ClientUnaryCall;
+  linkProvider(
+    request: LinkProviderRequest,
+    callback: (error: ServiceError | null, response: LinkProviderResponse) => void,
+  ): ClientUnaryCall;
+  linkProvider(
+    request: LinkProviderRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: LinkProviderResponse) => void,
+  ): ClientUnaryCall;
+  linkProvider(
+    request: LinkProviderRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: LinkProviderResponse) => void,
+  ): ClientUnaryCall;
   setStatus(
     request: SetStatusRequest,
     callback: (error: ServiceError | null, response: SetStatusResponse) => void,
@@ -2808,6 +3555,36 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SetStatusResponse) => void,
+  ): ClientUnaryCall;
+  getTeam(
+    request: GetTeamRequest,
+    callback: (error: ServiceError | null, response: GetTeamResponse) => void,
+  ): ClientUnaryCall;
+  getTeam(
+    request: GetTeamRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: GetTeamResponse) => void,
+  ): ClientUnaryCall;
+  getTeam(
+    request: GetTeamRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: GetTeamResponse) => void,
+  ): ClientUnaryCall;
+  updateTeam(
+    request: UpdateTeamRequest,
+    callback: (error: ServiceError | null, response: UpdateTeamResponse) => void,
+  ): ClientUnaryCall;
+  updateTeam(
+    request: UpdateTeamRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: UpdateTeamResponse) => void,
+  ): ClientUnaryCall;
+  updateTeam(
+    request: UpdateTeamRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: UpdateTeamResponse) => void,
   ): ClientUnaryCall;
   thread(
     request: ThreadRequest,
@@ -2883,6 +3660,66 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: UnreadResponse) => void,
+  ): ClientUnaryCall;
+  saveUserGroup(
+    request: SaveUserGroupRequest,
+    callback: (error: ServiceError | null, response: SaveUserGroupResponse) => void,
+  ): ClientUnaryCall;
+  saveUserGroup(
+    request: SaveUserGroupRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SaveUserGroupResponse) => void,
+  ): ClientUnaryCall;
+  saveUserGroup(
+    request: SaveUserGroupRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SaveUserGroupResponse) => void,
+  ): ClientUnaryCall;
+  deleteUserGroup(
+    request: DeleteUserGroupRequest,
+    callback: (error: ServiceError | null, response: DeleteUserGroupResponse) => void,
+  ): ClientUnaryCall;
+  deleteUserGroup(
+    request: DeleteUserGroupRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: DeleteUserGroupResponse) => void,
+  ): ClientUnaryCall;
+  deleteUserGroup(
+    request: DeleteUserGroupRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: DeleteUserGroupResponse) => void,
+  ): ClientUnaryCall;
+  listUserGroups(
+    request: ListUserGroupsRequest,
+    callback: (error: ServiceError | null, response: ListUserGroupsResponse) => void,
+  ): ClientUnaryCall;
+  listUserGroups(
+    request: ListUserGroupsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListUserGroupsResponse) => void,
+  ): ClientUnaryCall;
+  listUserGroups(
+    request: ListUserGroupsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListUserGroupsResponse) => void,
+  ): ClientUnaryCall;
+  listUserGroupMembers(
+    request: ListUserGroupMembersRequest,
+    callback: (error: ServiceError | null, response: ListUserGroupMembersResponse) => void,
+  ): ClientUnaryCall;
+  listUserGroupMembers(
+    request: ListUserGroupMembersRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListUserGroupMembersResponse) => void,
+  ): ClientUnaryCall;
+  listUserGroupMembers(
+    request: ListUserGroupMembersRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListUserGroupMembersResponse) => void,
   ): ClientUnaryCall;
 }
 

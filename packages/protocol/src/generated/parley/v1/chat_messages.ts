@@ -17,6 +17,7 @@ import { RoomPreference } from "./preferences.ts";
 import { RoomRemoved, RoomReset } from "./rooms.ts";
 import { SavedList } from "./saved.ts";
 import { Sidebar } from "./sidebar.ts";
+import { Team } from "./team.ts";
 import { ThreadMarker } from "./threads.ts";
 import { Account, Message, Room } from "./types.ts";
 import { ReadMarker } from "./unread.ts";
@@ -72,6 +73,9 @@ export interface Event {
     | //
     /** The subscriber called MarkActivityRead from one of their devices. */
     { $case: "activityRead"; value: ActivityRead }
+    | //
+    /** An admin changed the team's settings. */
+    { $case: "team"; value: Team }
     | undefined;
 }
 
@@ -151,6 +155,9 @@ export const Event: MessageFns<Event> = {
         break;
       case "activityRead":
         ActivityRead.encode(message.event.value, writer.uint32(154).fork()).join();
+        break;
+      case "team":
+        Team.encode(message.event.value, writer.uint32(162).fork()).join();
         break;
     }
     return writer;
@@ -322,6 +329,14 @@ export const Event: MessageFns<Event> = {
             }
 
             message.event = { $case: "activityRead", value: ActivityRead.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 20: {
+            if (tag !== 162) {
+              break;
+            }
+
+            message.event = { $case: "team", value: Team.decode(reader, reader.uint32()) };
             continue;
           }
         }

@@ -26,6 +26,8 @@ import {
   BackupResponse,
   DemoteServerRequest,
   DemoteServerResponse,
+  MakeOwnerRequest,
+  MakeOwnerResponse,
   PromoteServerRequest,
   PromoteServerResponse,
   RemoveServerRequest,
@@ -132,6 +134,15 @@ export const ClusterService = {
       Buffer.from(ReplaceServerResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ReplaceServerResponse => ReplaceServerResponse.decode(value),
   },
+  makeOwner: {
+    path: "/parley.v1.Cluster/MakeOwner" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: MakeOwnerRequest): Buffer => Buffer.from(MakeOwnerRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): MakeOwnerRequest => MakeOwnerRequest.decode(value),
+    responseSerialize: (value: MakeOwnerResponse): Buffer => Buffer.from(MakeOwnerResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): MakeOwnerResponse => MakeOwnerResponse.decode(value),
+  },
   transferLeadership: {
     path: "/parley.v1.Cluster/TransferLeadership" as const,
     requestStream: false as const,
@@ -155,6 +166,7 @@ export interface ClusterServer extends UntypedServiceImplementation {
   demoteServer: handleUnaryCall<DemoteServerRequest, DemoteServerResponse>;
   removeServer: handleUnaryCall<RemoveServerRequest, RemoveServerResponse>;
   replaceServer: handleUnaryCall<ReplaceServerRequest, ReplaceServerResponse>;
+  makeOwner: handleUnaryCall<MakeOwnerRequest, MakeOwnerResponse>;
   transferLeadership: handleUnaryCall<TransferLeadershipRequest, TransferLeadershipResponse>;
 }
 
@@ -275,6 +287,21 @@ export interface ClusterClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ReplaceServerResponse) => void,
+  ): ClientUnaryCall;
+  makeOwner(
+    request: MakeOwnerRequest,
+    callback: (error: ServiceError | null, response: MakeOwnerResponse) => void,
+  ): ClientUnaryCall;
+  makeOwner(
+    request: MakeOwnerRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: MakeOwnerResponse) => void,
+  ): ClientUnaryCall;
+  makeOwner(
+    request: MakeOwnerRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: MakeOwnerResponse) => void,
   ): ClientUnaryCall;
   transferLeadership(
     request: TransferLeadershipRequest,

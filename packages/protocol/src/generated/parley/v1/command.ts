@@ -9,8 +9,18 @@ import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { readUint64, writeUint64 } from "../../../wire.ts";
 import { DeleteAccountCommand, UpdateProfileCommand } from "./accounts.ts";
 import { MarkActivityReadCommand } from "./activity.ts";
-import { CreateAccountCommand, SetAccountActiveCommand, TransferOwnershipCommand } from "./administration.ts";
+import {
+  CreateAccountCommand,
+  MakeOwnerCommand,
+  RemoveAccountCommand,
+  RenameAccountCommand,
+  ResetAccessCommand,
+  SetAccountActiveCommand,
+  SetAccountRoleCommand,
+  TransferOwnershipCommand,
+} from "./administration.ts";
 import { AcknowledgeAppEventsCommand, ConnectAppCommand } from "./apps.ts";
+import { RecordActCommand } from "./audit.ts";
 import { SetAvatarCommand } from "./avatars.ts";
 import { BlockCommand } from "./blocks.ts";
 import {
@@ -22,6 +32,7 @@ import {
   RevokeBotTokenRequest,
   UpdateBotCommand,
 } from "./bots.ts";
+import { ConfirmDeviceRequest, SignInDeviceCommand } from "./devices.ts";
 import { OpenDirectCommand, OpenGroupCommand } from "./direct.ts";
 import { SetFileQuotaCommand, UploadCommand } from "./files.ts";
 import { CreateInviteCommand, RevokeInviteCommand } from "./invites.ts";
@@ -41,6 +52,18 @@ import {
   SetLinkPreviewsRequest,
 } from "./link_previews.ts";
 import {
+  AddMailedLinkCommand,
+  ConfirmEmailCommand,
+  ForgotPasswordCommand,
+  MailLinkCommand,
+  QueueDigestCommand,
+  SetDigestRequest,
+  SetEmailCommand,
+  SetOwnEmailCommand,
+  SettleMailCommand,
+  UnsubscribeCommand,
+} from "./mail.ts";
+import {
   InviteMemberCommand,
   JoinRoomCommand,
   LeaveRoomCommand,
@@ -55,17 +78,28 @@ import { PinCommand, SetPinningRequest } from "./pins.ts";
 import { PostCommand, UpdatePostCommand } from "./posts.ts";
 import { SetReadReceiptsCommand, SetRoomPreferenceCommand } from "./preferences.ts";
 import { SetProfileDetailsRequest } from "./profile.ts";
+import { ProvisionGroupCommand, ProvisionPersonCommand, SetScimTokenCommand } from "./provisioning.ts";
 import { CreatePushKeyCommand, RecordPushesCommand, SetPushCommand } from "./push.ts";
 import { ReactCommand } from "./reactions.ts";
 import { RegisterCommand, SetRegistrationCommand } from "./registration.ts";
+import { SetRoomRulesRequest } from "./room_rules.ts";
 import { CreateRoomCommand, DeleteRoomCommand, UpdateRoomCommand } from "./rooms.ts";
 import { SaveMessageRequest } from "./saved.ts";
+import {
+  AddSecondFactorCommand,
+  CountWrongCodeCommand,
+  CreateSealKeyCommand,
+  RemoveSecondFactorCommand,
+} from "./second_factor.ts";
 import { CloseConversationRequest, UpdateSidebarRequest } from "./sidebar.ts";
 import { CreateSessionCommand, EndSessionCommand, RenewSessionsCommand } from "./sign_ins.ts";
+import { EndProviderSignInsCommand, FinishSignOnCommand, LinkProviderCommand } from "./sign_on.ts";
 import { SetStatusRequest } from "./status.ts";
+import { UpdateTeamRequest } from "./team.ts";
 import { FollowThreadCommand, MarkThreadUnreadCommand } from "./threads.ts";
 import { MarkReadCommand } from "./unread.ts";
 import { RaiseStateVersionCommand } from "./upgrades.ts";
+import { DeleteUserGroupRequest, SaveUserGroupCommand } from "./user_groups.ts";
 
 export interface Command {
   /**
@@ -81,6 +115,10 @@ export interface Command {
   sessionId: number;
   /** UUIDv7 of the request; empty for Send, which has its own id. */
   requestId: string;
+  /** The caller's network address, if the command has an entry in the audit log. */
+  remote?:
+    | string
+    | undefined;
   /** BEGIN generated commands. `npm run generate` writes them from the features' files. */
   op:
     | { $case: "register"; value: RegisterCommand }
@@ -158,11 +196,43 @@ export interface Command {
     | { $case: "bot"; value: BotCommand }
     | { $case: "addLinkPicture"; value: AddLinkPictureCommand }
     | { $case: "addLinkPreview"; value: AddLinkPreviewCommand }
+    | { $case: "setAccountRole"; value: SetAccountRoleCommand }
+    | { $case: "renameAccount"; value: RenameAccountCommand }
+    | { $case: "removeAccount"; value: RemoveAccountCommand }
+    | { $case: "resetAccess"; value: ResetAccessCommand }
+    | { $case: "signInDevice"; value: SignInDeviceCommand }
+    | { $case: "confirmDevice"; value: ConfirmDeviceRequest }
+    | { $case: "setOwnEmail"; value: SetOwnEmailCommand }
+    | { $case: "setEmail"; value: SetEmailCommand }
+    | { $case: "setDigest"; value: SetDigestRequest }
+    | { $case: "mailLink"; value: MailLinkCommand }
+    | { $case: "forgotPassword"; value: ForgotPasswordCommand }
+    | { $case: "setScimToken"; value: SetScimTokenCommand }
+    | { $case: "setRoomRules"; value: SetRoomRulesRequest }
+    | { $case: "addSecondFactor"; value: AddSecondFactorCommand }
+    | { $case: "removeSecondFactor"; value: RemoveSecondFactorCommand }
+    | { $case: "finishSignOn"; value: FinishSignOnCommand }
+    | { $case: "linkProvider"; value: LinkProviderCommand }
+    | { $case: "updateTeam"; value: UpdateTeamRequest }
+    | { $case: "saveUserGroup"; value: SaveUserGroupCommand }
+    | { $case: "deleteUserGroup"; value: DeleteUserGroupRequest }
+    | { $case: "makeOwner"; value: MakeOwnerCommand }
+    | { $case: "recordAct"; value: RecordActCommand }
+    | { $case: "confirmEmail"; value: ConfirmEmailCommand }
+    | { $case: "unsubscribe"; value: UnsubscribeCommand }
+    | { $case: "queueDigest"; value: QueueDigestCommand }
+    | { $case: "addMailedLink"; value: AddMailedLinkCommand }
+    | { $case: "settleMail"; value: SettleMailCommand }
+    | { $case: "provisionPerson"; value: ProvisionPersonCommand }
+    | { $case: "provisionGroup"; value: ProvisionGroupCommand }
+    | { $case: "countWrongCode"; value: CountWrongCodeCommand }
+    | { $case: "createSealKey"; value: CreateSealKeyCommand }
+    | { $case: "endProviderSignIns"; value: EndProviderSignInsCommand }
     | undefined;
 }
 
 function createBaseCommand(): Command {
-  return { version: 0, stampMs: 0, accountId: 0, sessionId: 0, requestId: "", op: undefined };
+  return { version: 0, stampMs: 0, accountId: 0, sessionId: 0, requestId: "", remote: undefined, op: undefined };
 }
 
 export const Command: MessageFns<Command> = {
@@ -181,6 +251,9 @@ export const Command: MessageFns<Command> = {
     }
     if (message.requestId !== "") {
       writer.uint32(42).string(message.requestId);
+    }
+    if (message.remote !== undefined) {
+      writer.uint32(50).string(message.remote);
     }
     switch (message.op?.$case) {
       case "register":
@@ -408,6 +481,102 @@ export const Command: MessageFns<Command> = {
       case "addLinkPreview":
         AddLinkPreviewCommand.encode(message.op.value, writer.uint32(970).fork()).join();
         break;
+      case "setAccountRole":
+        SetAccountRoleCommand.encode(message.op.value, writer.uint32(978).fork()).join();
+        break;
+      case "renameAccount":
+        RenameAccountCommand.encode(message.op.value, writer.uint32(986).fork()).join();
+        break;
+      case "removeAccount":
+        RemoveAccountCommand.encode(message.op.value, writer.uint32(994).fork()).join();
+        break;
+      case "resetAccess":
+        ResetAccessCommand.encode(message.op.value, writer.uint32(1002).fork()).join();
+        break;
+      case "signInDevice":
+        SignInDeviceCommand.encode(message.op.value, writer.uint32(1050).fork()).join();
+        break;
+      case "confirmDevice":
+        ConfirmDeviceRequest.encode(message.op.value, writer.uint32(1058).fork()).join();
+        break;
+      case "setOwnEmail":
+        SetOwnEmailCommand.encode(message.op.value, writer.uint32(1066).fork()).join();
+        break;
+      case "setEmail":
+        SetEmailCommand.encode(message.op.value, writer.uint32(1074).fork()).join();
+        break;
+      case "setDigest":
+        SetDigestRequest.encode(message.op.value, writer.uint32(1082).fork()).join();
+        break;
+      case "mailLink":
+        MailLinkCommand.encode(message.op.value, writer.uint32(1090).fork()).join();
+        break;
+      case "forgotPassword":
+        ForgotPasswordCommand.encode(message.op.value, writer.uint32(1098).fork()).join();
+        break;
+      case "setScimToken":
+        SetScimTokenCommand.encode(message.op.value, writer.uint32(1114).fork()).join();
+        break;
+      case "setRoomRules":
+        SetRoomRulesRequest.encode(message.op.value, writer.uint32(1122).fork()).join();
+        break;
+      case "addSecondFactor":
+        AddSecondFactorCommand.encode(message.op.value, writer.uint32(1130).fork()).join();
+        break;
+      case "removeSecondFactor":
+        RemoveSecondFactorCommand.encode(message.op.value, writer.uint32(1138).fork()).join();
+        break;
+      case "finishSignOn":
+        FinishSignOnCommand.encode(message.op.value, writer.uint32(1154).fork()).join();
+        break;
+      case "linkProvider":
+        LinkProviderCommand.encode(message.op.value, writer.uint32(1162).fork()).join();
+        break;
+      case "updateTeam":
+        UpdateTeamRequest.encode(message.op.value, writer.uint32(1178).fork()).join();
+        break;
+      case "saveUserGroup":
+        SaveUserGroupCommand.encode(message.op.value, writer.uint32(1186).fork()).join();
+        break;
+      case "deleteUserGroup":
+        DeleteUserGroupRequest.encode(message.op.value, writer.uint32(1194).fork()).join();
+        break;
+      case "makeOwner":
+        MakeOwnerCommand.encode(message.op.value, writer.uint32(1218).fork()).join();
+        break;
+      case "recordAct":
+        RecordActCommand.encode(message.op.value, writer.uint32(1226).fork()).join();
+        break;
+      case "confirmEmail":
+        ConfirmEmailCommand.encode(message.op.value, writer.uint32(1234).fork()).join();
+        break;
+      case "unsubscribe":
+        UnsubscribeCommand.encode(message.op.value, writer.uint32(1242).fork()).join();
+        break;
+      case "queueDigest":
+        QueueDigestCommand.encode(message.op.value, writer.uint32(1250).fork()).join();
+        break;
+      case "addMailedLink":
+        AddMailedLinkCommand.encode(message.op.value, writer.uint32(1258).fork()).join();
+        break;
+      case "settleMail":
+        SettleMailCommand.encode(message.op.value, writer.uint32(1266).fork()).join();
+        break;
+      case "provisionPerson":
+        ProvisionPersonCommand.encode(message.op.value, writer.uint32(1274).fork()).join();
+        break;
+      case "provisionGroup":
+        ProvisionGroupCommand.encode(message.op.value, writer.uint32(1282).fork()).join();
+        break;
+      case "countWrongCode":
+        CountWrongCodeCommand.encode(message.op.value, writer.uint32(1290).fork()).join();
+        break;
+      case "createSealKey":
+        CreateSealKeyCommand.encode(message.op.value, writer.uint32(1298).fork()).join();
+        break;
+      case "endProviderSignIns":
+        EndProviderSignInsCommand.encode(message.op.value, writer.uint32(1306).fork()).join();
+        break;
     }
     return writer;
   },
@@ -463,6 +632,14 @@ export const Command: MessageFns<Command> = {
             }
 
             message.requestId = reader.string();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.remote = reader.string();
             continue;
           }
           case 10: {
@@ -1090,6 +1267,268 @@ export const Command: MessageFns<Command> = {
             }
 
             message.op = { $case: "addLinkPreview", value: AddLinkPreviewCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 122: {
+            if (tag !== 978) {
+              break;
+            }
+
+            message.op = { $case: "setAccountRole", value: SetAccountRoleCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 123: {
+            if (tag !== 986) {
+              break;
+            }
+
+            message.op = { $case: "renameAccount", value: RenameAccountCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 124: {
+            if (tag !== 994) {
+              break;
+            }
+
+            message.op = { $case: "removeAccount", value: RemoveAccountCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 125: {
+            if (tag !== 1002) {
+              break;
+            }
+
+            message.op = { $case: "resetAccess", value: ResetAccessCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 131: {
+            if (tag !== 1050) {
+              break;
+            }
+
+            message.op = { $case: "signInDevice", value: SignInDeviceCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 132: {
+            if (tag !== 1058) {
+              break;
+            }
+
+            message.op = { $case: "confirmDevice", value: ConfirmDeviceRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 133: {
+            if (tag !== 1066) {
+              break;
+            }
+
+            message.op = { $case: "setOwnEmail", value: SetOwnEmailCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 134: {
+            if (tag !== 1074) {
+              break;
+            }
+
+            message.op = { $case: "setEmail", value: SetEmailCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 135: {
+            if (tag !== 1082) {
+              break;
+            }
+
+            message.op = { $case: "setDigest", value: SetDigestRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 136: {
+            if (tag !== 1090) {
+              break;
+            }
+
+            message.op = { $case: "mailLink", value: MailLinkCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 137: {
+            if (tag !== 1098) {
+              break;
+            }
+
+            message.op = { $case: "forgotPassword", value: ForgotPasswordCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 139: {
+            if (tag !== 1114) {
+              break;
+            }
+
+            message.op = { $case: "setScimToken", value: SetScimTokenCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 140: {
+            if (tag !== 1122) {
+              break;
+            }
+
+            message.op = { $case: "setRoomRules", value: SetRoomRulesRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 141: {
+            if (tag !== 1130) {
+              break;
+            }
+
+            message.op = { $case: "addSecondFactor", value: AddSecondFactorCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 142: {
+            if (tag !== 1138) {
+              break;
+            }
+
+            message.op = {
+              $case: "removeSecondFactor",
+              value: RemoveSecondFactorCommand.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 144: {
+            if (tag !== 1154) {
+              break;
+            }
+
+            message.op = { $case: "finishSignOn", value: FinishSignOnCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 145: {
+            if (tag !== 1162) {
+              break;
+            }
+
+            message.op = { $case: "linkProvider", value: LinkProviderCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 147: {
+            if (tag !== 1178) {
+              break;
+            }
+
+            message.op = { $case: "updateTeam", value: UpdateTeamRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 148: {
+            if (tag !== 1186) {
+              break;
+            }
+
+            message.op = { $case: "saveUserGroup", value: SaveUserGroupCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 149: {
+            if (tag !== 1194) {
+              break;
+            }
+
+            message.op = { $case: "deleteUserGroup", value: DeleteUserGroupRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 152: {
+            if (tag !== 1218) {
+              break;
+            }
+
+            message.op = { $case: "makeOwner", value: MakeOwnerCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 153: {
+            if (tag !== 1226) {
+              break;
+            }
+
+            message.op = { $case: "recordAct", value: RecordActCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 154: {
+            if (tag !== 1234) {
+              break;
+            }
+
+            message.op = { $case: "confirmEmail", value: ConfirmEmailCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 155: {
+            if (tag !== 1242) {
+              break;
+            }
+
+            message.op = { $case: "unsubscribe", value: UnsubscribeCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 156: {
+            if (tag !== 1250) {
+              break;
+            }
+
+            message.op = { $case: "queueDigest", value: QueueDigestCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 157: {
+            if (tag !== 1258) {
+              break;
+            }
+
+            message.op = { $case: "addMailedLink", value: AddMailedLinkCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 158: {
+            if (tag !== 1266) {
+              break;
+            }
+
+            message.op = { $case: "settleMail", value: SettleMailCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 159: {
+            if (tag !== 1274) {
+              break;
+            }
+
+            message.op = { $case: "provisionPerson", value: ProvisionPersonCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 160: {
+            if (tag !== 1282) {
+              break;
+            }
+
+            message.op = { $case: "provisionGroup", value: ProvisionGroupCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 161: {
+            if (tag !== 1290) {
+              break;
+            }
+
+            message.op = { $case: "countWrongCode", value: CountWrongCodeCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 162: {
+            if (tag !== 1298) {
+              break;
+            }
+
+            message.op = { $case: "createSealKey", value: CreateSealKeyCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 163: {
+            if (tag !== 1306) {
+              break;
+            }
+
+            message.op = {
+              $case: "endProviderSignIns",
+              value: EndProviderSignInsCommand.decode(reader, reader.uint32()),
+            };
             continue;
           }
         }

@@ -28,6 +28,8 @@ export interface SuggestPeopleResponse {
   outsiders: Account[];
   revision: number;
   staleMs: number;
+  /** The names of the user groups that fit. */
+  userGroups: string[];
 }
 
 /**
@@ -135,7 +137,7 @@ export const SuggestPeopleRequest: MessageFns<SuggestPeopleRequest> = {
 };
 
 function createBaseSuggestPeopleResponse(): SuggestPeopleResponse {
-  return { members: [], outsiders: [], revision: 0, staleMs: 0 };
+  return { members: [], outsiders: [], revision: 0, staleMs: 0, userGroups: [] };
 }
 
 export const SuggestPeopleResponse: MessageFns<SuggestPeopleResponse> = {
@@ -151,6 +153,9 @@ export const SuggestPeopleResponse: MessageFns<SuggestPeopleResponse> = {
     }
     if (message.staleMs !== 0) {
       writeUint64(writer.uint32(32), message.staleMs);
+    }
+    for (const v of message.userGroups) {
+      writer.uint32(42).string(v!);
     }
     return writer;
   },
@@ -198,6 +203,14 @@ export const SuggestPeopleResponse: MessageFns<SuggestPeopleResponse> = {
             }
 
             message.staleMs = readUint64(reader);
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.userGroups.push(reader.string());
             continue;
           }
         }

@@ -8,6 +8,7 @@
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { readUint64, writeUint64 } from "../../../wire.ts";
 import { Invite } from "./invites.ts";
+import { Entrance } from "./team.ts";
 import { Account, Consistency, Room } from "./types.ts";
 
 /** Who can sign up. */
@@ -96,6 +97,7 @@ export interface GetRegistrationRequest {
   minRevision: number;
   /** The secret of an invite to look up; empty = none. */
   inviteSecret: string;
+  withEntrance?: boolean | undefined;
 }
 
 export interface GetRegistrationResponse {
@@ -106,7 +108,11 @@ export interface GetRegistrationResponse {
   revision: number;
   staleMs: number;
   /** The requested invite, without its creator's status and last-seen time. Absent if invalid. */
-  invite: Invite | undefined;
+  invite:
+    | Invite
+    | undefined;
+  /** Only if the request asks for it. */
+  entrance?: Entrance | undefined;
 }
 
 /** Sets who can sign up. */
@@ -495,7 +501,7 @@ export const RegisterCommand: MessageFns<RegisterCommand> = {
 };
 
 function createBaseGetRegistrationRequest(): GetRegistrationRequest {
-  return { consistency: 0, minRevision: 0, inviteSecret: "" };
+  return { consistency: 0, minRevision: 0, inviteSecret: "", withEntrance: undefined };
 }
 
 export const GetRegistrationRequest: MessageFns<GetRegistrationRequest> = {
@@ -508,6 +514,9 @@ export const GetRegistrationRequest: MessageFns<GetRegistrationRequest> = {
     }
     if (message.inviteSecret !== "") {
       writer.uint32(26).string(message.inviteSecret);
+    }
+    if (message.withEntrance !== undefined) {
+      writer.uint32(32).bool(message.withEntrance);
     }
     return writer;
   },
@@ -549,6 +558,14 @@ export const GetRegistrationRequest: MessageFns<GetRegistrationRequest> = {
             message.inviteSecret = reader.string();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.withEntrance = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -563,7 +580,7 @@ export const GetRegistrationRequest: MessageFns<GetRegistrationRequest> = {
 };
 
 function createBaseGetRegistrationResponse(): GetRegistrationResponse {
-  return { mode: 0, setupTokenNeeded: false, revision: 0, staleMs: 0, invite: undefined };
+  return { mode: 0, setupTokenNeeded: false, revision: 0, staleMs: 0, invite: undefined, entrance: undefined };
 }
 
 export const GetRegistrationResponse: MessageFns<GetRegistrationResponse> = {
@@ -582,6 +599,9 @@ export const GetRegistrationResponse: MessageFns<GetRegistrationResponse> = {
     }
     if (message.invite !== undefined) {
       Invite.encode(message.invite, writer.uint32(42).fork()).join();
+    }
+    if (message.entrance !== undefined) {
+      Entrance.encode(message.entrance, writer.uint32(50).fork()).join();
     }
     return writer;
   },
@@ -637,6 +657,14 @@ export const GetRegistrationResponse: MessageFns<GetRegistrationResponse> = {
             }
 
             message.invite = Invite.decode(reader, reader.uint32());
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.entrance = Entrance.decode(reader, reader.uint32());
             continue;
           }
         }

@@ -30,8 +30,16 @@ import {
 import {
   CreateAccountRequest,
   CreateAccountResponse,
+  RemoveAccountRequest,
+  RemoveAccountResponse,
+  RenameAccountRequest,
+  RenameAccountResponse,
+  ResetAccessRequest,
+  ResetAccessResponse,
   SetAccountActiveRequest,
   SetAccountActiveResponse,
+  SetAccountRoleRequest,
+  SetAccountRoleResponse,
   TransferOwnershipRequest,
   TransferOwnershipResponse,
 } from "./administration.ts";
@@ -43,6 +51,7 @@ import {
   RunCommandRequest,
   RunCommandResponse,
 } from "./apps.ts";
+import { ListAuditRequest, ListAuditResponse } from "./audit.ts";
 import { GetAvatarRequest, GetAvatarResponse, SetAvatarRequest, SetAvatarResponse } from "./avatars.ts";
 import { BlockRequest, BlockResponse, ListBlockedRequest, ListBlockedResponse } from "./blocks.ts";
 import {
@@ -63,7 +72,18 @@ import {
 } from "./bots.ts";
 import { Event } from "./chat_messages.ts";
 import { MemberRole } from "./cluster_messages.ts";
+import {
+  GetOverviewRequest,
+  GetOverviewResponse,
+  GetOwnPersonRequest,
+  GetOwnPersonResponse,
+  ListPeopleRequest,
+  ListPeopleResponse,
+  ListPublicRoomsRequest,
+  ListPublicRoomsResponse,
+} from "./console.ts";
 import { FindMessageAtRequest, FindMessageAtResponse } from "./dates.ts";
+import { ConfirmDeviceRequest, ConfirmDeviceResponse, SignInDeviceRequest, SignInDeviceResponse } from "./devices.ts";
 import { OpenDirectRequest, OpenDirectResponse, OpenGroupRequest, OpenGroupResponse } from "./direct.ts";
 import { Error } from "./errors.ts";
 import {
@@ -104,6 +124,20 @@ import {
   SetLinkPreviewsRequest,
   SetLinkPreviewsResponse,
 } from "./link_previews.ts";
+import {
+  ForgotPasswordRequest,
+  ForgotPasswordResponse,
+  MailLinkRequest,
+  MailLinkResponse,
+  SetDigestRequest,
+  SetDigestResponse,
+  SetEmailRequest,
+  SetEmailResponse,
+  SetOwnEmailRequest,
+  SetOwnEmailResponse,
+  TestMailRequest,
+  TestMailResponse,
+} from "./mail.ts";
 import {
   InviteMemberRequest,
   InviteMemberResponse,
@@ -182,6 +216,7 @@ import {
   SetProfileDetailsRequest,
   SetProfileDetailsResponse,
 } from "./profile.ts";
+import { SetScimTokenRequest, SetScimTokenResponse } from "./provisioning.ts";
 import {
   CreatePushKeyRequest,
   CreatePushKeyResponse,
@@ -200,6 +235,7 @@ import {
   SetRegistrationResponse,
 } from "./registration.ts";
 import { ListRoomEventsRequest, ListRoomEventsResponse } from "./room_events.ts";
+import { SetRoomRulesRequest, SetRoomRulesResponse } from "./room_rules.ts";
 import {
   CreateRoomRequest,
   CreateRoomResponse,
@@ -212,6 +248,12 @@ import {
 } from "./rooms.ts";
 import { ListSavedRequest, ListSavedResponse, SaveMessageRequest, SaveMessageResponse } from "./saved.ts";
 import { SearchRequest, SearchResponse } from "./search.ts";
+import {
+  AddSecondFactorRequest,
+  AddSecondFactorResponse,
+  RemoveSecondFactorRequest,
+  RemoveSecondFactorResponse,
+} from "./second_factor.ts";
 import {
   CloseConversationRequest,
   CloseConversationResponse,
@@ -230,7 +272,16 @@ import {
   RevokeSessionRequest,
   RevokeSessionResponse,
 } from "./sign_ins.ts";
+import {
+  BeginSignOnRequest,
+  BeginSignOnResponse,
+  FinishSignOnRequest,
+  FinishSignOnResponse,
+  LinkProviderRequest,
+  LinkProviderResponse,
+} from "./sign_on.ts";
 import { SetStatusRequest, SetStatusResponse } from "./status.ts";
+import { GetTeamRequest, GetTeamResponse, UpdateTeamRequest, UpdateTeamResponse } from "./team.ts";
 import {
   FollowThreadRequest,
   FollowThreadResponse,
@@ -241,6 +292,16 @@ import {
 } from "./threads.ts";
 import { Account } from "./types.ts";
 import { MarkReadRequest, MarkReadResponse, UnreadRequest, UnreadResponse } from "./unread.ts";
+import {
+  DeleteUserGroupRequest,
+  DeleteUserGroupResponse,
+  ListUserGroupMembersRequest,
+  ListUserGroupMembersResponse,
+  ListUserGroupsRequest,
+  ListUserGroupsResponse,
+  SaveUserGroupRequest,
+  SaveUserGroupResponse,
+} from "./user_groups.ts";
 
 /** Where clients reach a node. */
 export interface NodeAddress {
@@ -431,6 +492,36 @@ export interface Request {
     | { $case: "post"; value: PostRequest }
     | { $case: "updatePost"; value: UpdatePostRequest }
     | { $case: "postEphemeral"; value: PostEphemeralRequest }
+    | { $case: "setAccountRole"; value: SetAccountRoleRequest }
+    | { $case: "renameAccount"; value: RenameAccountRequest }
+    | { $case: "removeAccount"; value: RemoveAccountRequest }
+    | { $case: "resetAccess"; value: ResetAccessRequest }
+    | { $case: "listAudit"; value: ListAuditRequest }
+    | { $case: "getOwnPerson"; value: GetOwnPersonRequest }
+    | { $case: "listPeople"; value: ListPeopleRequest }
+    | { $case: "listPublicRooms"; value: ListPublicRoomsRequest }
+    | { $case: "getOverview"; value: GetOverviewRequest }
+    | { $case: "signInDevice"; value: SignInDeviceRequest }
+    | { $case: "confirmDevice"; value: ConfirmDeviceRequest }
+    | { $case: "setOwnEmail"; value: SetOwnEmailRequest }
+    | { $case: "setEmail"; value: SetEmailRequest }
+    | { $case: "setDigest"; value: SetDigestRequest }
+    | { $case: "mailLink"; value: MailLinkRequest }
+    | { $case: "forgotPassword"; value: ForgotPasswordRequest }
+    | { $case: "testMail"; value: TestMailRequest }
+    | { $case: "setScimToken"; value: SetScimTokenRequest }
+    | { $case: "setRoomRules"; value: SetRoomRulesRequest }
+    | { $case: "addSecondFactor"; value: AddSecondFactorRequest }
+    | { $case: "removeSecondFactor"; value: RemoveSecondFactorRequest }
+    | { $case: "beginSignOn"; value: BeginSignOnRequest }
+    | { $case: "finishSignOn"; value: FinishSignOnRequest }
+    | { $case: "linkProvider"; value: LinkProviderRequest }
+    | { $case: "getTeam"; value: GetTeamRequest }
+    | { $case: "updateTeam"; value: UpdateTeamRequest }
+    | { $case: "saveUserGroup"; value: SaveUserGroupRequest }
+    | { $case: "deleteUserGroup"; value: DeleteUserGroupRequest }
+    | { $case: "listUserGroups"; value: ListUserGroupsRequest }
+    | { $case: "listUserGroupMembers"; value: ListUserGroupMembersRequest }
     | undefined;
 }
 
@@ -541,6 +632,36 @@ export interface Reply {
     | { $case: "post"; value: PostResponse }
     | { $case: "updatePost"; value: UpdatePostResponse }
     | { $case: "postEphemeral"; value: PostEphemeralResponse }
+    | { $case: "setAccountRole"; value: SetAccountRoleResponse }
+    | { $case: "renameAccount"; value: RenameAccountResponse }
+    | { $case: "removeAccount"; value: RemoveAccountResponse }
+    | { $case: "resetAccess"; value: ResetAccessResponse }
+    | { $case: "listAudit"; value: ListAuditResponse }
+    | { $case: "getOwnPerson"; value: GetOwnPersonResponse }
+    | { $case: "listPeople"; value: ListPeopleResponse }
+    | { $case: "listPublicRooms"; value: ListPublicRoomsResponse }
+    | { $case: "getOverview"; value: GetOverviewResponse }
+    | { $case: "signInDevice"; value: SignInDeviceResponse }
+    | { $case: "confirmDevice"; value: ConfirmDeviceResponse }
+    | { $case: "setOwnEmail"; value: SetOwnEmailResponse }
+    | { $case: "setEmail"; value: SetEmailResponse }
+    | { $case: "setDigest"; value: SetDigestResponse }
+    | { $case: "mailLink"; value: MailLinkResponse }
+    | { $case: "forgotPassword"; value: ForgotPasswordResponse }
+    | { $case: "testMail"; value: TestMailResponse }
+    | { $case: "setScimToken"; value: SetScimTokenResponse }
+    | { $case: "setRoomRules"; value: SetRoomRulesResponse }
+    | { $case: "addSecondFactor"; value: AddSecondFactorResponse }
+    | { $case: "removeSecondFactor"; value: RemoveSecondFactorResponse }
+    | { $case: "beginSignOn"; value: BeginSignOnResponse }
+    | { $case: "finishSignOn"; value: FinishSignOnResponse }
+    | { $case: "linkProvider"; value: LinkProviderResponse }
+    | { $case: "getTeam"; value: GetTeamResponse }
+    | { $case: "updateTeam"; value: UpdateTeamResponse }
+    | { $case: "saveUserGroup"; value: SaveUserGroupResponse }
+    | { $case: "deleteUserGroup"; value: DeleteUserGroupResponse }
+    | { $case: "listUserGroups"; value: ListUserGroupsResponse }
+    | { $case: "listUserGroupMembers"; value: ListUserGroupMembersResponse }
     | undefined;
 }
 
@@ -1551,6 +1672,96 @@ export const Request: MessageFns<Request> = {
       case "postEphemeral":
         PostEphemeralRequest.encode(message.op.value, writer.uint32(930).fork()).join();
         break;
+      case "setAccountRole":
+        SetAccountRoleRequest.encode(message.op.value, writer.uint32(978).fork()).join();
+        break;
+      case "renameAccount":
+        RenameAccountRequest.encode(message.op.value, writer.uint32(986).fork()).join();
+        break;
+      case "removeAccount":
+        RemoveAccountRequest.encode(message.op.value, writer.uint32(994).fork()).join();
+        break;
+      case "resetAccess":
+        ResetAccessRequest.encode(message.op.value, writer.uint32(1002).fork()).join();
+        break;
+      case "listAudit":
+        ListAuditRequest.encode(message.op.value, writer.uint32(1010).fork()).join();
+        break;
+      case "getOwnPerson":
+        GetOwnPersonRequest.encode(message.op.value, writer.uint32(1018).fork()).join();
+        break;
+      case "listPeople":
+        ListPeopleRequest.encode(message.op.value, writer.uint32(1026).fork()).join();
+        break;
+      case "listPublicRooms":
+        ListPublicRoomsRequest.encode(message.op.value, writer.uint32(1034).fork()).join();
+        break;
+      case "getOverview":
+        GetOverviewRequest.encode(message.op.value, writer.uint32(1042).fork()).join();
+        break;
+      case "signInDevice":
+        SignInDeviceRequest.encode(message.op.value, writer.uint32(1050).fork()).join();
+        break;
+      case "confirmDevice":
+        ConfirmDeviceRequest.encode(message.op.value, writer.uint32(1058).fork()).join();
+        break;
+      case "setOwnEmail":
+        SetOwnEmailRequest.encode(message.op.value, writer.uint32(1066).fork()).join();
+        break;
+      case "setEmail":
+        SetEmailRequest.encode(message.op.value, writer.uint32(1074).fork()).join();
+        break;
+      case "setDigest":
+        SetDigestRequest.encode(message.op.value, writer.uint32(1082).fork()).join();
+        break;
+      case "mailLink":
+        MailLinkRequest.encode(message.op.value, writer.uint32(1090).fork()).join();
+        break;
+      case "forgotPassword":
+        ForgotPasswordRequest.encode(message.op.value, writer.uint32(1098).fork()).join();
+        break;
+      case "testMail":
+        TestMailRequest.encode(message.op.value, writer.uint32(1106).fork()).join();
+        break;
+      case "setScimToken":
+        SetScimTokenRequest.encode(message.op.value, writer.uint32(1114).fork()).join();
+        break;
+      case "setRoomRules":
+        SetRoomRulesRequest.encode(message.op.value, writer.uint32(1122).fork()).join();
+        break;
+      case "addSecondFactor":
+        AddSecondFactorRequest.encode(message.op.value, writer.uint32(1130).fork()).join();
+        break;
+      case "removeSecondFactor":
+        RemoveSecondFactorRequest.encode(message.op.value, writer.uint32(1138).fork()).join();
+        break;
+      case "beginSignOn":
+        BeginSignOnRequest.encode(message.op.value, writer.uint32(1146).fork()).join();
+        break;
+      case "finishSignOn":
+        FinishSignOnRequest.encode(message.op.value, writer.uint32(1154).fork()).join();
+        break;
+      case "linkProvider":
+        LinkProviderRequest.encode(message.op.value, writer.uint32(1162).fork()).join();
+        break;
+      case "getTeam":
+        GetTeamRequest.encode(message.op.value, writer.uint32(1170).fork()).join();
+        break;
+      case "updateTeam":
+        UpdateTeamRequest.encode(message.op.value, writer.uint32(1178).fork()).join();
+        break;
+      case "saveUserGroup":
+        SaveUserGroupRequest.encode(message.op.value, writer.uint32(1186).fork()).join();
+        break;
+      case "deleteUserGroup":
+        DeleteUserGroupRequest.encode(message.op.value, writer.uint32(1194).fork()).join();
+        break;
+      case "listUserGroups":
+        ListUserGroupsRequest.encode(message.op.value, writer.uint32(1202).fork()).join();
+        break;
+      case "listUserGroupMembers":
+        ListUserGroupMembersRequest.encode(message.op.value, writer.uint32(1210).fork()).join();
+        break;
     }
     return writer;
   },
@@ -2416,6 +2627,252 @@ export const Request: MessageFns<Request> = {
             message.op = { $case: "postEphemeral", value: PostEphemeralRequest.decode(reader, reader.uint32()) };
             continue;
           }
+          case 122: {
+            if (tag !== 978) {
+              break;
+            }
+
+            message.op = { $case: "setAccountRole", value: SetAccountRoleRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 123: {
+            if (tag !== 986) {
+              break;
+            }
+
+            message.op = { $case: "renameAccount", value: RenameAccountRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 124: {
+            if (tag !== 994) {
+              break;
+            }
+
+            message.op = { $case: "removeAccount", value: RemoveAccountRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 125: {
+            if (tag !== 1002) {
+              break;
+            }
+
+            message.op = { $case: "resetAccess", value: ResetAccessRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 126: {
+            if (tag !== 1010) {
+              break;
+            }
+
+            message.op = { $case: "listAudit", value: ListAuditRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 127: {
+            if (tag !== 1018) {
+              break;
+            }
+
+            message.op = { $case: "getOwnPerson", value: GetOwnPersonRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 128: {
+            if (tag !== 1026) {
+              break;
+            }
+
+            message.op = { $case: "listPeople", value: ListPeopleRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 129: {
+            if (tag !== 1034) {
+              break;
+            }
+
+            message.op = { $case: "listPublicRooms", value: ListPublicRoomsRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 130: {
+            if (tag !== 1042) {
+              break;
+            }
+
+            message.op = { $case: "getOverview", value: GetOverviewRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 131: {
+            if (tag !== 1050) {
+              break;
+            }
+
+            message.op = { $case: "signInDevice", value: SignInDeviceRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 132: {
+            if (tag !== 1058) {
+              break;
+            }
+
+            message.op = { $case: "confirmDevice", value: ConfirmDeviceRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 133: {
+            if (tag !== 1066) {
+              break;
+            }
+
+            message.op = { $case: "setOwnEmail", value: SetOwnEmailRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 134: {
+            if (tag !== 1074) {
+              break;
+            }
+
+            message.op = { $case: "setEmail", value: SetEmailRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 135: {
+            if (tag !== 1082) {
+              break;
+            }
+
+            message.op = { $case: "setDigest", value: SetDigestRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 136: {
+            if (tag !== 1090) {
+              break;
+            }
+
+            message.op = { $case: "mailLink", value: MailLinkRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 137: {
+            if (tag !== 1098) {
+              break;
+            }
+
+            message.op = { $case: "forgotPassword", value: ForgotPasswordRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 138: {
+            if (tag !== 1106) {
+              break;
+            }
+
+            message.op = { $case: "testMail", value: TestMailRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 139: {
+            if (tag !== 1114) {
+              break;
+            }
+
+            message.op = { $case: "setScimToken", value: SetScimTokenRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 140: {
+            if (tag !== 1122) {
+              break;
+            }
+
+            message.op = { $case: "setRoomRules", value: SetRoomRulesRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 141: {
+            if (tag !== 1130) {
+              break;
+            }
+
+            message.op = { $case: "addSecondFactor", value: AddSecondFactorRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 142: {
+            if (tag !== 1138) {
+              break;
+            }
+
+            message.op = {
+              $case: "removeSecondFactor",
+              value: RemoveSecondFactorRequest.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 143: {
+            if (tag !== 1146) {
+              break;
+            }
+
+            message.op = { $case: "beginSignOn", value: BeginSignOnRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 144: {
+            if (tag !== 1154) {
+              break;
+            }
+
+            message.op = { $case: "finishSignOn", value: FinishSignOnRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 145: {
+            if (tag !== 1162) {
+              break;
+            }
+
+            message.op = { $case: "linkProvider", value: LinkProviderRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 146: {
+            if (tag !== 1170) {
+              break;
+            }
+
+            message.op = { $case: "getTeam", value: GetTeamRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 147: {
+            if (tag !== 1178) {
+              break;
+            }
+
+            message.op = { $case: "updateTeam", value: UpdateTeamRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 148: {
+            if (tag !== 1186) {
+              break;
+            }
+
+            message.op = { $case: "saveUserGroup", value: SaveUserGroupRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 149: {
+            if (tag !== 1194) {
+              break;
+            }
+
+            message.op = { $case: "deleteUserGroup", value: DeleteUserGroupRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 150: {
+            if (tag !== 1202) {
+              break;
+            }
+
+            message.op = { $case: "listUserGroups", value: ListUserGroupsRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 151: {
+            if (tag !== 1210) {
+              break;
+            }
+
+            message.op = {
+              $case: "listUserGroupMembers",
+              value: ListUserGroupMembersRequest.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2744,6 +3201,96 @@ export const Reply: MessageFns<Reply> = {
         break;
       case "postEphemeral":
         PostEphemeralResponse.encode(message.result.value, writer.uint32(930).fork()).join();
+        break;
+      case "setAccountRole":
+        SetAccountRoleResponse.encode(message.result.value, writer.uint32(978).fork()).join();
+        break;
+      case "renameAccount":
+        RenameAccountResponse.encode(message.result.value, writer.uint32(986).fork()).join();
+        break;
+      case "removeAccount":
+        RemoveAccountResponse.encode(message.result.value, writer.uint32(994).fork()).join();
+        break;
+      case "resetAccess":
+        ResetAccessResponse.encode(message.result.value, writer.uint32(1002).fork()).join();
+        break;
+      case "listAudit":
+        ListAuditResponse.encode(message.result.value, writer.uint32(1010).fork()).join();
+        break;
+      case "getOwnPerson":
+        GetOwnPersonResponse.encode(message.result.value, writer.uint32(1018).fork()).join();
+        break;
+      case "listPeople":
+        ListPeopleResponse.encode(message.result.value, writer.uint32(1026).fork()).join();
+        break;
+      case "listPublicRooms":
+        ListPublicRoomsResponse.encode(message.result.value, writer.uint32(1034).fork()).join();
+        break;
+      case "getOverview":
+        GetOverviewResponse.encode(message.result.value, writer.uint32(1042).fork()).join();
+        break;
+      case "signInDevice":
+        SignInDeviceResponse.encode(message.result.value, writer.uint32(1050).fork()).join();
+        break;
+      case "confirmDevice":
+        ConfirmDeviceResponse.encode(message.result.value, writer.uint32(1058).fork()).join();
+        break;
+      case "setOwnEmail":
+        SetOwnEmailResponse.encode(message.result.value, writer.uint32(1066).fork()).join();
+        break;
+      case "setEmail":
+        SetEmailResponse.encode(message.result.value, writer.uint32(1074).fork()).join();
+        break;
+      case "setDigest":
+        SetDigestResponse.encode(message.result.value, writer.uint32(1082).fork()).join();
+        break;
+      case "mailLink":
+        MailLinkResponse.encode(message.result.value, writer.uint32(1090).fork()).join();
+        break;
+      case "forgotPassword":
+        ForgotPasswordResponse.encode(message.result.value, writer.uint32(1098).fork()).join();
+        break;
+      case "testMail":
+        TestMailResponse.encode(message.result.value, writer.uint32(1106).fork()).join();
+        break;
+      case "setScimToken":
+        SetScimTokenResponse.encode(message.result.value, writer.uint32(1114).fork()).join();
+        break;
+      case "setRoomRules":
+        SetRoomRulesResponse.encode(message.result.value, writer.uint32(1122).fork()).join();
+        break;
+      case "addSecondFactor":
+        AddSecondFactorResponse.encode(message.result.value, writer.uint32(1130).fork()).join();
+        break;
+      case "removeSecondFactor":
+        RemoveSecondFactorResponse.encode(message.result.value, writer.uint32(1138).fork()).join();
+        break;
+      case "beginSignOn":
+        BeginSignOnResponse.encode(message.result.value, writer.uint32(1146).fork()).join();
+        break;
+      case "finishSignOn":
+        FinishSignOnResponse.encode(message.result.value, writer.uint32(1154).fork()).join();
+        break;
+      case "linkProvider":
+        LinkProviderResponse.encode(message.result.value, writer.uint32(1162).fork()).join();
+        break;
+      case "getTeam":
+        GetTeamResponse.encode(message.result.value, writer.uint32(1170).fork()).join();
+        break;
+      case "updateTeam":
+        UpdateTeamResponse.encode(message.result.value, writer.uint32(1178).fork()).join();
+        break;
+      case "saveUserGroup":
+        SaveUserGroupResponse.encode(message.result.value, writer.uint32(1186).fork()).join();
+        break;
+      case "deleteUserGroup":
+        DeleteUserGroupResponse.encode(message.result.value, writer.uint32(1194).fork()).join();
+        break;
+      case "listUserGroups":
+        ListUserGroupsResponse.encode(message.result.value, writer.uint32(1202).fork()).join();
+        break;
+      case "listUserGroupMembers":
+        ListUserGroupMembersResponse.encode(message.result.value, writer.uint32(1210).fork()).join();
         break;
     }
     return writer;
@@ -3647,6 +4194,261 @@ export const Reply: MessageFns<Reply> = {
             }
 
             message.result = { $case: "postEphemeral", value: PostEphemeralResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 122: {
+            if (tag !== 978) {
+              break;
+            }
+
+            message.result = { $case: "setAccountRole", value: SetAccountRoleResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 123: {
+            if (tag !== 986) {
+              break;
+            }
+
+            message.result = { $case: "renameAccount", value: RenameAccountResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 124: {
+            if (tag !== 994) {
+              break;
+            }
+
+            message.result = { $case: "removeAccount", value: RemoveAccountResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 125: {
+            if (tag !== 1002) {
+              break;
+            }
+
+            message.result = { $case: "resetAccess", value: ResetAccessResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 126: {
+            if (tag !== 1010) {
+              break;
+            }
+
+            message.result = { $case: "listAudit", value: ListAuditResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 127: {
+            if (tag !== 1018) {
+              break;
+            }
+
+            message.result = { $case: "getOwnPerson", value: GetOwnPersonResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 128: {
+            if (tag !== 1026) {
+              break;
+            }
+
+            message.result = { $case: "listPeople", value: ListPeopleResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 129: {
+            if (tag !== 1034) {
+              break;
+            }
+
+            message.result = {
+              $case: "listPublicRooms",
+              value: ListPublicRoomsResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 130: {
+            if (tag !== 1042) {
+              break;
+            }
+
+            message.result = { $case: "getOverview", value: GetOverviewResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 131: {
+            if (tag !== 1050) {
+              break;
+            }
+
+            message.result = { $case: "signInDevice", value: SignInDeviceResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 132: {
+            if (tag !== 1058) {
+              break;
+            }
+
+            message.result = { $case: "confirmDevice", value: ConfirmDeviceResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 133: {
+            if (tag !== 1066) {
+              break;
+            }
+
+            message.result = { $case: "setOwnEmail", value: SetOwnEmailResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 134: {
+            if (tag !== 1074) {
+              break;
+            }
+
+            message.result = { $case: "setEmail", value: SetEmailResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 135: {
+            if (tag !== 1082) {
+              break;
+            }
+
+            message.result = { $case: "setDigest", value: SetDigestResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 136: {
+            if (tag !== 1090) {
+              break;
+            }
+
+            message.result = { $case: "mailLink", value: MailLinkResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 137: {
+            if (tag !== 1098) {
+              break;
+            }
+
+            message.result = { $case: "forgotPassword", value: ForgotPasswordResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 138: {
+            if (tag !== 1106) {
+              break;
+            }
+
+            message.result = { $case: "testMail", value: TestMailResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 139: {
+            if (tag !== 1114) {
+              break;
+            }
+
+            message.result = { $case: "setScimToken", value: SetScimTokenResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 140: {
+            if (tag !== 1122) {
+              break;
+            }
+
+            message.result = { $case: "setRoomRules", value: SetRoomRulesResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 141: {
+            if (tag !== 1130) {
+              break;
+            }
+
+            message.result = {
+              $case: "addSecondFactor",
+              value: AddSecondFactorResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 142: {
+            if (tag !== 1138) {
+              break;
+            }
+
+            message.result = {
+              $case: "removeSecondFactor",
+              value: RemoveSecondFactorResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 143: {
+            if (tag !== 1146) {
+              break;
+            }
+
+            message.result = { $case: "beginSignOn", value: BeginSignOnResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 144: {
+            if (tag !== 1154) {
+              break;
+            }
+
+            message.result = { $case: "finishSignOn", value: FinishSignOnResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 145: {
+            if (tag !== 1162) {
+              break;
+            }
+
+            message.result = { $case: "linkProvider", value: LinkProviderResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 146: {
+            if (tag !== 1170) {
+              break;
+            }
+
+            message.result = { $case: "getTeam", value: GetTeamResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 147: {
+            if (tag !== 1178) {
+              break;
+            }
+
+            message.result = { $case: "updateTeam", value: UpdateTeamResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 148: {
+            if (tag !== 1186) {
+              break;
+            }
+
+            message.result = { $case: "saveUserGroup", value: SaveUserGroupResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 149: {
+            if (tag !== 1194) {
+              break;
+            }
+
+            message.result = {
+              $case: "deleteUserGroup",
+              value: DeleteUserGroupResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 150: {
+            if (tag !== 1202) {
+              break;
+            }
+
+            message.result = { $case: "listUserGroups", value: ListUserGroupsResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 151: {
+            if (tag !== 1210) {
+              break;
+            }
+
+            message.result = {
+              $case: "listUserGroupMembers",
+              value: ListUserGroupMembersResponse.decode(reader, reader.uint32()),
+            };
             continue;
           }
         }

@@ -7,6 +7,7 @@
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { readUint64, writeUint64 } from "../../../wire.ts";
+import { FactorProof } from "./second_factor.ts";
 import { Account, Consistency } from "./types.ts";
 import { RoomUnread } from "./unread.ts";
 
@@ -17,6 +18,8 @@ export interface LoginRequest {
   requestId: string;
   /** Shown in the list of sign-ins ("terminal on host x"). */
   device: string;
+  /** From the authenticator app, or a recovery code. Ask for it after CODE_REQUIRED. */
+  code?: string | undefined;
 }
 
 export interface LoginResponse {
@@ -65,6 +68,8 @@ export interface LoginSession {
   expiresAtMs: number;
   /** It is the calling sign-in. */
   current: boolean;
+  /** Its last use, to within a day. Absent if that was on its first day. */
+  usedAtMs?: number | undefined;
 }
 
 /** Ends one of the caller's sign-ins. Sessions that use its token are closed. */
@@ -86,6 +91,7 @@ export interface CreateSessionCommand {
   credentialsRevision: number;
   /** Use does not prolong this session. Ignored before state version 22. */
   isAbsolute?: boolean | undefined;
+  proof?: FactorProof | undefined;
 }
 
 /** A node has seen these sessions in use. */
@@ -102,7 +108,7 @@ export interface EndSessionCommand {
 }
 
 function createBaseLoginRequest(): LoginRequest {
-  return { username: "", password: "", requestId: "", device: "" };
+  return { username: "", password: "", requestId: "", device: "", code: undefined };
 }
 
 export const LoginRequest: MessageFns<LoginRequest> = {
@@ -118,6 +124,9 @@ export const LoginRequest: MessageFns<LoginRequest> = {
     }
     if (message.device !== "") {
       writer.uint32(34).string(message.device);
+    }
+    if (message.code !== undefined) {
+      writer.uint32(42).string(message.code);
     }
     return writer;
   },
@@ -165,6 +174,14 @@ export const LoginRequest: MessageFns<LoginRequest> = {
             }
 
             message.device = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.code = reader.string();
             continue;
           }
         }
@@ -518,7 +535,7 @@ export const ListSessionsResponse: MessageFns<ListSessionsResponse> = {
 };
 
 function createBaseLoginSession(): LoginSession {
-  return { id: 0, device: "", createdAtMs: 0, expiresAtMs: 0, current: false };
+  return { id: 0, device: "", createdAtMs: 0, expiresAtMs: 0, current: false, usedAtMs: undefined };
 }
 
 export const LoginSession: MessageFns<LoginSession> = {
@@ -537,6 +554,9 @@ export const LoginSession: MessageFns<LoginSession> = {
     }
     if (message.current !== false) {
       writer.uint32(40).bool(message.current);
+    }
+    if (message.usedAtMs !== undefined) {
+      writeUint64(writer.uint32(48), message.usedAtMs);
     }
     return writer;
   },
@@ -592,6 +612,14 @@ export const LoginSession: MessageFns<LoginSession> = {
             }
 
             message.current = reader.bool();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.usedAtMs = readUint64(reader);
             continue;
           }
         }
@@ -711,7 +739,14 @@ export const RevokeSessionResponse: MessageFns<RevokeSessionResponse> = {
 };
 
 function createBaseCreateSessionCommand(): CreateSessionCommand {
-  return { tokenHash: new Uint8Array(0), tokenTtlMs: 0, device: "", credentialsRevision: 0, isAbsolute: undefined };
+  return {
+    tokenHash: new Uint8Array(0),
+    tokenTtlMs: 0,
+    device: "",
+    credentialsRevision: 0,
+    isAbsolute: undefined,
+    proof: undefined,
+  };
 }
 
 export const CreateSessionCommand: MessageFns<CreateSessionCommand> = {
@@ -730,6 +765,9 @@ export const CreateSessionCommand: MessageFns<CreateSessionCommand> = {
     }
     if (message.isAbsolute !== undefined) {
       writer.uint32(40).bool(message.isAbsolute);
+    }
+    if (message.proof !== undefined) {
+      FactorProof.encode(message.proof, writer.uint32(50).fork()).join();
     }
     return writer;
   },
@@ -785,6 +823,14 @@ export const CreateSessionCommand: MessageFns<CreateSessionCommand> = {
             }
 
             message.isAbsolute = reader.bool();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.proof = FactorProof.decode(reader, reader.uint32());
             continue;
           }
         }

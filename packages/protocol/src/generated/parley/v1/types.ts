@@ -153,7 +153,15 @@ export interface Account {
     | AccountStatus
     | undefined;
   /** A program uses it; see CreateBot. Absent for a person. */
-  bot?: boolean | undefined;
+  bot?:
+    | boolean
+    | undefined;
+  /** It administers the instance; see SetAccountRole. Absent for others, and for the owner. */
+  admin?:
+    | boolean
+    | undefined;
+  /** It sees only its own rooms, and the people in them. Absent for others. */
+  guest?: boolean | undefined;
 }
 
 /** What someone says that they are doing. */
@@ -226,7 +234,19 @@ export interface Room {
     | FormerNames
     | undefined;
   /** Every member may pin messages; see SetPinning. Absent if only admins and owners may. */
-  membersPin?: boolean | undefined;
+  membersPin?:
+    | boolean
+    | undefined;
+  /** Nobody can write in it or join it; see SetRoomRules. Absent otherwise, like the next two. */
+  archived?:
+    | boolean
+    | undefined;
+  /** Only admins and bots begin topics. Others reply in threads, and react. */
+  announcements?:
+    | boolean
+    | undefined;
+  /** New accounts join it. */
+  isDefault?: boolean | undefined;
 }
 
 /** The people of a direct room of three or more. */
@@ -468,6 +488,8 @@ function createBaseAccount(): Account {
     avatarVersion: undefined,
     status: undefined,
     bot: undefined,
+    admin: undefined,
+    guest: undefined,
   };
 }
 
@@ -508,6 +530,12 @@ export const Account: MessageFns<Account> = {
     }
     if (message.bot !== undefined) {
       writer.uint32(112).bool(message.bot);
+    }
+    if (message.admin !== undefined) {
+      writer.uint32(120).bool(message.admin);
+    }
+    if (message.guest !== undefined) {
+      writer.uint32(128).bool(message.guest);
     }
     return writer;
   },
@@ -621,6 +649,22 @@ export const Account: MessageFns<Account> = {
             message.bot = reader.bool();
             continue;
           }
+          case 15: {
+            if (tag !== 120) {
+              break;
+            }
+
+            message.admin = reader.bool();
+            continue;
+          }
+          case 16: {
+            if (tag !== 128) {
+              break;
+            }
+
+            message.guest = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -729,6 +773,9 @@ function createBaseRoom(): Room {
     group: undefined,
     former: undefined,
     membersPin: undefined,
+    archived: undefined,
+    announcements: undefined,
+    isDefault: undefined,
   };
 }
 
@@ -808,6 +855,15 @@ export const Room: MessageFns<Room> = {
     }
     if (message.membersPin !== undefined) {
       writer.uint32(240).bool(message.membersPin);
+    }
+    if (message.archived !== undefined) {
+      writer.uint32(248).bool(message.archived);
+    }
+    if (message.announcements !== undefined) {
+      writer.uint32(256).bool(message.announcements);
+    }
+    if (message.isDefault !== undefined) {
+      writer.uint32(264).bool(message.isDefault);
     }
     return writer;
   },
@@ -1023,6 +1079,30 @@ export const Room: MessageFns<Room> = {
             }
 
             message.membersPin = reader.bool();
+            continue;
+          }
+          case 31: {
+            if (tag !== 248) {
+              break;
+            }
+
+            message.archived = reader.bool();
+            continue;
+          }
+          case 32: {
+            if (tag !== 256) {
+              break;
+            }
+
+            message.announcements = reader.bool();
+            continue;
+          }
+          case 33: {
+            if (tag !== 264) {
+              break;
+            }
+
+            message.isDefault = reader.bool();
             continue;
           }
         }

@@ -1,37 +1,16 @@
-import { LIMITS, type LoginSession } from "@parley/client/browser";
-import type { SettingProps } from "../../core/feature.ts";
-import { useAccount, useChat } from "../../ui/chat-context.ts";
-import { confirm } from "../../ui/confirm.tsx";
-import { Field, Form, PasswordField, type Submit } from "../../ui/form.tsx";
-import { momentName, plainName } from "../../ui/format.ts";
-import { useLoaded } from "../../ui/hooks.ts";
-import { Alert, Button, QuietButton } from "../../ui/parts.tsx";
-import { useRefresh } from "../../ui/refresh.ts";
-import { Unsaved, useTyped } from "../../ui/typed.tsx";
-import { t } from "./later-texts.ts";
+// One's own password and sign-ins, and deleting the account.
+import type { LoginSession } from "@parley/client/browser";
+import type { SettingProps } from "../../../core/feature.ts";
+import { useChat } from "../../../ui/chat-context.ts";
+import { confirm } from "../../../ui/confirm.tsx";
+import { Form, PasswordField, type Submit } from "../../../ui/form.tsx";
+import { dayName, momentName, plainName } from "../../../ui/format.ts";
+import { useLoaded } from "../../../ui/hooks.ts";
+import { Alert, Button, QuietButton } from "../../../ui/parts.tsx";
+import { useRefresh } from "../../../ui/refresh.ts";
+import { t } from "./texts.ts";
 
 const REFRESH_MS = 5_000;
-
-export function DisplayName({ run }: SettingProps) {
-  const { client, accountId } = useChat();
-  const saved = useAccount(accountId) ?? client.account;
-  const name = useTyped("display-name", saved?.displayName ?? "");
-  const save = () =>
-    client.call("updateProfile", { displayName: name.field.value.trim() }).then(name.forget);
-  return (
-    <Form className="line" onSubmit={() => run(save, t("settings.nameChanged"))}>
-      <Field
-        label={t("settings.name")}
-        required
-        maxLength={LIMITS.displayNameBytesMax}
-        autoComplete="name"
-        {...name.field}
-      />
-      <Button type="submit" label={t("app.change")} />
-      <Unsaved texts={[name]} />
-    </Form>
-  );
-}
 
 export function ChangePassword({ run }: SettingProps) {
   const { client } = useChat();
@@ -72,7 +51,10 @@ export function Sessions({ run }: SettingProps) {
           <li key={session.id}>
             <bdi>{nameOf(session)}</bdi>
             <small>
-              {t("settings.since", { when: momentName(session.createdAtMs, Date.now()) })}
+              {t("settings.since", {
+                when: dayName(session.usedAtMs ?? session.createdAtMs, Date.now()),
+                since: momentName(session.createdAtMs, Date.now()),
+              })}
             </small>
             <span className="spacer" />
             {session.current ? (

@@ -1,0 +1,131 @@
+// The team's settings, how the instance is doing, and the directory's token.
+import { createReadStream } from "node:fs";
+import { newSecret } from "@parley/client";
+import { codeOf } from "@parley/platform/errors";
+import { UsageError } from "@parley/platform/usage-error";
+import { FactorRule, LIMITS } from "@parley/protocol";
+import { givenPath } from "@parley/server/config/paths";
+import { signedIn } from "../connect/kinds.ts";
+import { linkLine } from "../connect/links.ts";
+import { onOrOff } from "../connect/options.ts";
+import { wholeUnits } from "../framework/arguments.ts";
+import { argument, type Commands, group, option } from "../framework/entry.ts";
+import { printable, shortTime, size } from "../text/format.ts";
+import { typed } from "../text/json.ts";
+import { readUpTo } from "./file-transfer.ts";
+
+const RULES = {
+  nobody: FactorRule.FACTOR_RULE_NOBODY,
+  admins: FactorRule.FACTOR_RULE_ADMINS,
+  everybody: FactorRule.FACTOR_RULE_EVERYBODY,
+} as const;
+const RULE_NAMES = Object.keys(RULES) as (keyof typeof RULES)[];
+
+export const commands: Commands = {
+  team: signedIn({
+    help: "show the team's settings, or change them (admins)",
+    takes: {
+      name: option("--name <name>", "the team's name"),
+      logo: option("--logo <file>", 'a small PNG, JPEG or WebP; "" removes it').map(readLogo),
+      meetingUrl: option(
+        "--meeting-url <url>",
+        'what the call button opens, such as https://meet.jit.si/{id}; "" removes it',
+      ),
+      passwords: onOrOff("--passwords", "off: only admins keep theirs, with a second factor"),
+      rule: option("--second-factor <who>", "who needs one").oneOf(RULE_NAMES),
+      auditDays: option(
+        "--audit-days <n>",
+        "how long the audit log is kept (instance owner)",
+        wholeUnits("days", LIMITS.auditDaysMin, LIMITS.auditDaysMax),
+      ),
+    },
+    async run({ name, logo, meetingUrl, passwords, rule, auditDays }, { call, print }) {
+      const passwordsOff = passwords === undefined ? undefined : !passwords;
+      const change = {
+        name,
+        logo,
+        meetingUrl,
+        passwordsOff,
+        factorRule: rule && RULES[rule],
+        auditDays,
+      };
+      if (Object.values(change).some((value) => value !== undefined))
+        await call("updateTeam", change);
+      const reply = await call("getTeam");
+      const { team } = reply;
+      print(reply, [
+        `Name           ${printable(team?.name || "-")}`,
+        `Logo           ${team?.logoVersion ? "set" : "-"}`,
+        `Meetings       ${printable(team?.meetingUrl || "-")}`,
+        `Passwords      ${team?.passwordsOff ? "off" : "on"}`,
+        `Second factor  required of ${RULE_NAMES.find((one) => RULES[one] === team?.factorRule)}`,
+        `Audit log      ${team?.auditDays} days`,
+      ]);
+    },
+  }),
+
+  overview: signedIn({
+    help: "show people, storage, servers and the last backup (admins)",
+    async run(_, { call, print }) {
+      const reply = await call("getOverview");
+      const { backup } = reply;
+      const last = backup?.lastAtMs
+        ? shortTime(backup.lastAtMs)
+        : backup
+          ? "none yet"
+          : "not scheduled";
+      print(
+        reply,
+        `People       ${reply.people} active (guests: ${reply.guests}), ${reply.deactivated} deactivated`,
+        `Files        ${size(reply.fileBytes)} of ${size(reply.fileBytesMax)}`,
+        `Servers      ${reply.serversUp} of ${reply.servers} up`,
+        `Last backup  ${last} ${printable(backup?.problem ?? "")}`.trimEnd(),
+        reply.mailsFailing > 0 && `Mail         ${reply.mailsFailing} failing; \`people\` says why`,
+      );
+    },
+  }),
+
+  scim: group("let a directory manage people and groups (instance owner)", {
+    token: signedIn({
+      help: "create the directory's token; an earlier one stops working",
+      async run(_, { client, trust, call, print }) {
+        const token = newSecret();
+        const reply = await call("setScimToken", { secret: token });
+        const address = linkLine(client, "/scim/v2", trust !== undefined);
+        print(
+          { ...reply, token },
+          "Give the directory this address and token. You won't see the token again:",
+          address,
+          `  ${token}`,
+        );
+      },
+    }),
+
+    off: signedIn({
+      help: "revoke the token",
+      run: async (_, { call, print }) => print(await call("setScimToken"), "SCIM is off."),
+    }),
+  }),
+
+  "test-mail": signedIn({
+    help: "send a test mail, and say what is wrong (admins)",
+    takes: { email: argument("<address>", "where it goes") },
+    async run({ email }, { client, print }) {
+      const reply = await client.call(
+        "testMail",
+        { email },
+        { deadlineMs: LIMITS.requestTimeoutMsMax },
+      );
+      print(typed("TestMailResponse", reply), `The mail server took the mail to ${email}.`);
+    },
+  }),
+};
+
+async function readLogo(path: string | undefined): Promise<Uint8Array | undefined> {
+  if (!path) return path === "" ? new Uint8Array() : undefined;
+  return await readUpTo(createReadStream(givenPath(path)), LIMITS.avatarBytesMax).catch(
+    (cause: unknown) => {
+      throw new UsageError(`${path} can't be read (${codeOf(cause)}).`);
+    },
+  );
+}

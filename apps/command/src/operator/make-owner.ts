@@ -1,0 +1,34 @@
+// The way back in, when the owner has left or lost everything.
+
+import { randomUUIDv7 } from "node:crypto";
+import { newSecret, passwordPath } from "@parley/client";
+import { withGuest } from "../connect/connection.ts";
+import { asOperator } from "../connect/kinds.ts";
+import { linkLine } from "../connect/links.ts";
+import { ACCOUNT } from "../connect/options.ts";
+import type { Commands } from "../framework/entry.ts";
+import { askedToChange, change } from "./membership.ts";
+
+export const commands: Commands = {
+  "make-owner": asOperator({
+    help: "make someone the instance owner, and print a password link for them",
+    takes: { account: ACCOUNT },
+    async run(flags, print) {
+      const [from, secret] = [askedToChange(flags), newSecret()];
+      const reply = await change(from, "makeOwner", {
+        username: flags.account,
+        secret,
+        requestId: randomUUIDv7(),
+      });
+      const path = passwordPath(secret);
+      const line = await withGuest({ ...flags, server: from.servers }, async ({ client, trust }) =>
+        linkLine(client, path, trust !== undefined),
+      ).catch(() => path);
+      print(
+        { ...reply, path },
+        `${flags.account} now owns this instance. This link sets their password once, within a day:`,
+        line,
+      );
+    },
+  }),
+};

@@ -1,0 +1,126 @@
+// The settings for single sign-on and mail. They stand in the file, and not in the state, so that no
+// backup holds their secrets and no admin can point them at a server of their own.
+import * as v from "valibot";
+import { isLoopback } from "./addresses.ts";
+import { list, section } from "./sections.ts";
+import { about, oneOf, seconds, text, whole, written, yesOrNo } from "./values.ts";
+
+const DAY_SECONDS = 86_400;
+
+/** YAML reads some ids and names as numbers, and rounds the long ones. */
+const word = (expected: string) =>
+  written((value) => {
+    const typed = typeof value === "string" || Number.isSafeInteger(value) ? `${value}`.trim() : "";
+    return /^.{1,512}$/.exec(typed)?.[0];
+  }, expected);
+
+/** One, or a list. */
+const some = (item: v.GenericSchema<unknown, string>, expected: string) =>
+  v.pipe(
+    v.unknown(),
+    v.transform((value): unknown => [value].flat()),
+    list(item, 1, expected),
+  );
+
+const groups = some(word("a group's name or id"), "groups");
+const domain = written(
+  (value) => /^@?([\w-]+(?:\.[\w-]+)+)$/.exec(String(value).trim())?.[1]?.toLowerCase(),
+  "a domain such as example.org",
+);
+
+function issuerIn(value: unknown): string | undefined {
+  const typed = String(value)
+    .trim()
+    .replace(/\/\.well-known\/openid-configuration$/, "");
+  const url = typed.length <= 400 ? URL.parse(typed) : null;
+  const isLocal = url?.protocol === "http:" && isLoopback(url.hostname.replace(/^\[|\]$/g, ""));
+  return url?.protocol === "https:" || isLocal ? typed : undefined;
+}
+
+export const GOOGLE = "https://accounts.google.com";
+
+export const signOnSettings = v.pipe(
+  section({
+    issuer: about(
+      written(issuerIn, "an address that begins with https://"),
+      "The OpenID Connect provider.",
+    ),
+    client_id: about(word("the id from the provider, in quotes"), "Parley's id at the provider."),
+    client_secret_file: v.optional(
+      about(text("a path"), "A file with the client's secret.", "`PARLEY_SIGN_ON_SECRET`"),
+    ),
+    name: v.optional(
+      about(word("a name such as Okta"), "What the sign-in button calls it."),
+      "single sign-on",
+    ),
+    scopes: v.optional(
+      about(word("words with spaces between them"), "What Parley asks for."),
+      "openid profile email",
+    ),
+    allowed_domains: v.optional(
+      about(
+        some(domain, "domains"),
+        "Only people with a verified address there get in.",
+        "anybody at the provider",
+      ),
+    ),
+    trust_email: v.optional(
+      about(
+        yesOrNo,
+        "Takes every address as verified. Only if people can't choose their own.",
+        "false",
+      ),
+    ),
+    groups_claim: v.optional(
+      about(word("a claim's name"), "The claim that lists somebody's groups."),
+      "groups",
+    ),
+    admin_groups: v.optional(
+      about(groups, "Their people become admins, and nobody else stays one.", "none"),
+    ),
+    guest_groups: v.optional(
+      about(groups, "Their people become guests, and nobody else stays one.", "none"),
+    ),
+    sign_in_lasts: v.optional(
+      about(seconds(60, 365 * DAY_SECONDS), "After so long, people sign in at the provider again."),
+      "30 days",
+    ),
+  }),
+  v.check(
+    ({ issuer, allowed_domains }) => !issuer.startsWith(GOOGLE) || allowed_domains !== undefined,
+    "add allowed_domains, or anybody with a Google account could sign in",
+  ),
+);
+export type SignOnConfig = v.InferOutput<typeof signOnSettings>;
+
+export const mailSettings = section({
+  host: about(
+    written((value) => /^[\w.-]{1,253}$/.exec(String(value).trim())?.[0], "a name, without a port"),
+    "The SMTP server.",
+  ),
+  port: v.optional(about(whole(1, 65_535), "Its port."), 587),
+  security: v.optional(
+    about(
+      oneOf("starttls", "tls", "none"),
+      "How the connection is encrypted.",
+      "tls on port 465, none on loopback, or else starttls",
+    ),
+  ),
+  from: about(
+    written(
+      (value) => /^.{1,200}@.{1,200}$/.exec(String(value).trim())?.[0],
+      "an address such as Chat <chat@example.org>",
+    ),
+    "The sender.",
+  ),
+  username: v.optional(about(word("a name"), "Parley's login at the server.", "none")),
+  password_file: v.optional(
+    about(text("a path"), "A file with its password.", "`PARLEY_MAIL_PASSWORD`"),
+  ),
+  timeout: v.optional(about(seconds(1, 300), "How long one mail may take."), "20s"),
+  digest_after: v.optional(
+    about(seconds(1, 7 * DAY_SECONDS), "How long a message stays unread before it is mailed."),
+    "15min",
+  ),
+});
+export type MailConfig = v.InferOutput<typeof mailSettings>;

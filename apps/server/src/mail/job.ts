@@ -1,0 +1,135 @@
+// Sends the mail that waits in the state, and looks for those who are due a digest. A leader that
+// dies after a send may have it repeated. Only the newer mail's password link then works.
+
+import { NOBODY } from "@parley/chat/actor";
+import { dueDigests, type Missed, missedMail } from "@parley/chat/features/digests";
+import { type DueMail, dueMails } from "@parley/chat/features/mail-queue";
+import { cachedTeam } from "@parley/chat/features/team-store";
+import { STATE_VERSION_0_3_0 } from "@parley/chat/state-version";
+import type { Steps, Turn } from "@parley/jobs/job";
+import type { ChatJobHost, JobFactory } from "@parley/node/job-host";
+import { MailKind, type SettleMailCommand } from "@parley/protocol";
+import { confirmation, digest, invitation, type Letter, passwordLetter } from "./letters.ts";
+import type { Smtp } from "./smtp.ts";
+
+const AT_ONCE = 4;
+const ROUNDS_PER_STEP = 5;
+const QUORUM_MS_MAX = 5_000;
+/** Between two rounds through everybody. */
+const DIGEST_PAUSE_MS_MAX = 60_000;
+
+/** `origin` is where the links lead. */
+export function mailJob(smtp: Pick<Smtp, "config" | "send">, origin: () => string): JobFactory {
+  return (host) => ({
+    kind: "leader",
+    name: "mail",
+    plural: "mails",
+    results: ["sent", "failed"],
+    hasWork: () => host.accessCache.stateVersion >= STATE_VERSION_0_3_0,
+    begin: (turn) => new Mailing(host, turn, smtp, origin()),
+  });
+}
+
+class Mailing implements Steps {
+  readonly #host: ChatJobHost;
+  readonly #turn: Turn;
+  readonly #smtp: Pick<Smtp, "config" | "send">;
+  readonly #origin: string;
+  /** By mail, until the state has it. Then a leader with a full disk sends nothing twice. */
+  readonly #outcomes = new Map<number, SettleMailCommand>();
+  #digests = { afterId: 0, dueMs: 0 };
+
+  constructor(host: ChatJobHost, turn: Turn, smtp: Pick<Smtp, "config" | "send">, origin: string) {
+    this.#host = host;
+    this.#turn = turn;
+    this.#smtp = smtp;
+    this.#origin = origin;
+  }
+
+  async step(): Promise<void> {
+    const host = this.#host;
+    await this.#findDigests();
+    for (let round = 0; round < ROUNDS_PER_STEP && !this.#turn.isOver; round += 1) {
+      const due = await host.ask(dueMails, { nowMs: host.node.wallMs(), countMax: AT_ONCE });
+      if (due.length === 0) return;
+      // A deposed leader must leave them to the new one.
+      await host.catchUp();
+      const attempts = due.map((mail) => this.#attempt(mail));
+      await Promise.allSettled(attempts);
+      await Promise.all(attempts);
+    }
+  }
+
+  async #findDigests(): Promise<void> {
+    const host = this.#host;
+    const { afterId, dueMs } = this.#digests;
+    if (host.clock.monotonicMs() < dueMs) return;
+    const waitMs = 1_000 * this.#smtp.config.digest_after;
+    const { accountIds, lastId } = await host.ask(dueDigests, {
+      afterId,
+      nowMs: host.node.wallMs(),
+      waitMs,
+    });
+    const away = accountIds.filter((id) => !host.node.isOnline(id));
+    await Promise.all(away.map((accountId) => host.propose("queueDigest", { accountId })));
+    const pauseMs = lastId === 0 ? Math.min(waitMs, DIGEST_PAUSE_MS_MAX) : 0;
+    this.#digests = { afterId: lastId, dueMs: host.clock.monotonicMs() + pauseMs };
+  }
+
+  async #attempt(mail: DueMail): Promise<void> {
+    const outcome = this.#outcomes.get(mail.id) ?? (await this.#send(mail));
+    this.#outcomes.set(mail.id, outcome);
+    await this.#host.propose("settleMail", outcome);
+    this.#outcomes.delete(mail.id);
+  }
+
+  async #send(mail: DueMail): Promise<SettleMailCommand> {
+    const host = this.#host;
+    const { id: mailId, accountId, attempts, kind, to } = mail;
+    const isDigest = kind === MailKind.MAIL_KIND_DIGEST;
+    const missed = isDigest
+      ? await host.ask(missedMail, { accountId, nowMs: host.node.wallMs() })
+      : [];
+    const digestRevision = missed.at(-1)?.message.id ?? 0;
+    const settled = { mailId, attempts, problem: "", permanent: false, digestRevision };
+    if (to === "" || (isDigest && missed.length === 0)) return settled;
+    const failure = await this.#smtp.send(to, await this.#letterFor(mail, missed));
+    this.#turn.count(failure ? "failed" : "sent");
+    if (failure) this.#turn.warn(failure.problem);
+    return { ...settled, ...failure };
+  }
+
+  async #letterFor(mail: DueMail, missed: readonly Missed[]): Promise<Letter> {
+    const { node, clock, accessCache } = this.#host;
+    const [origin, team] = [this.#origin, cachedTeam(accessCache).name || "Parley"];
+    const caller = {
+      identity: undefined,
+      remote: "",
+      deadlineMs: clock.monotonicMs() + QUORUM_MS_MAX,
+    };
+    const sealedLink = async (purpose: "confirm" | "unsubscribe") =>
+      `${origin}/mail/${purpose}/${await node.secrets.seal(purpose, `${mail.accountId} ${mail.to}`, caller)}`;
+    const passwordLink = async () => {
+      const secret = Buffer.from(node.randomBytes(24)).toString("base64url");
+      const link = {
+        mailId: mail.id,
+        email: mail.to,
+        secretHash: node.authentication.hashOf(secret),
+      };
+      await node.submit(node.command("addMailedLink", link, NOBODY), caller);
+      return `${origin}/password#${secret}`;
+    };
+    switch (mail.kind) {
+      case MailKind.MAIL_KIND_DIGEST:
+        return digest(team, missed, origin, await sealedLink("unsubscribe"));
+      case MailKind.MAIL_KIND_CONFIRMATION:
+        return confirmation(team, mail, await sealedLink("confirm"));
+      case MailKind.MAIL_KIND_PASSWORD:
+        return passwordLetter(team, mail, await passwordLink());
+      default:
+        if (cachedTeam(accessCache).passwordsOff)
+          return invitation(team, mail, origin, node.provider?.name);
+        return invitation(team, mail, await passwordLink());
+    }
+  }
+}

@@ -1,0 +1,84 @@
+// Reads the body of a POST, PUT or PATCH as a list of edits. Directories say the same thing in many
+// ways: with or without a path, nested or dotted, in any case.
+
+import { ensure, invalid } from "@parley/chat/checks";
+import type { Lookup } from "@parley/chat/features/provisioning";
+import { attempt } from "@parley/platform/errors";
+import { isMap } from "../config/sections.ts";
+
+export interface Edit {
+  readonly op: "add" | "replace" | "remove";
+  /** In lower case, without the core schema's name: `active`, `name.givenname`. */
+  readonly path: string;
+  readonly value: unknown;
+}
+
+const OPS = ["add", "replace", "remove"] as const;
+const EDITS_MAX = 20_000;
+const PATH_LENGTH_MAX = 256;
+
+/** Names are not case-sensitive. */
+export function fieldOf(holder: unknown, name: string): unknown {
+  if (!isMap(holder)) return undefined;
+  return Object.entries(holder as object).find(([key]) => key.toLowerCase() === name)?.[1];
+}
+
+function editsOf(op: Edit["op"], typed: string, value: unknown): Edit[] {
+  const path = typed
+    .slice(0, PATH_LENGTH_MAX)
+    .toLowerCase()
+    .replace(/^urn:\S*:core:2\.0:(user|group):/, "");
+  if (path !== "name" || !isMap(value)) return [{ op, path, value }];
+  return Object.entries(value as object).flatMap(([key, inner]) =>
+    editsOf(op, `name.${key}`, inner),
+  );
+}
+
+export function resourceEdits(resource: unknown, op: Edit["op"] = "replace"): Edit[] {
+  ensure(isMap(resource), "A resource, or a value without a path, must be an object.");
+  return Object.entries(resource as object).flatMap(([key, value]) => editsOf(op, key, value));
+}
+
+export function patchEdits(body: unknown): Edit[] {
+  const operations = fieldOf(body, "operations");
+  if (!Array.isArray(operations) || operations.length > EDITS_MAX)
+    throw invalid(`A patch needs a list of up to ${EDITS_MAX} Operations.`);
+  return operations.flatMap((operation) => {
+    const op = OPS.find((one) => one === stringOf(fieldOf(operation, "op")).toLowerCase());
+    if (op === undefined) throw invalid("An op is add, replace or remove.");
+    const [path, value] = [stringOf(fieldOf(operation, "path")), fieldOf(operation, "value")];
+    return path === "" ? resourceEdits(value, op) : editsOf(op, path, value);
+  });
+}
+
+/** Also takes `{value}`, and of a list of those the primary one. */
+export function stringOf(given: unknown): string {
+  const isPrimary = (one: unknown) =>
+    [true, "true", "True"].includes(fieldOf(one, "primary") as string);
+  const one = Array.isArray(given) ? (given.find(isPrimary) ?? given[0]) : given;
+  const value = fieldOf(one, "value") ?? one ?? "";
+  ensure(typeof value !== "object", "A value must be a text.");
+  return `${value}`.trim();
+}
+
+const FILTERED: ReadonlyMap<string, Lookup["field"]> = new Map([
+  ["id", "id"],
+  ["username", "name"],
+  ["displayname", "name"],
+  ["externalid", "externalId"],
+  ["emails.value", "email"],
+  ['emails[type eq "work"].value', "email"],
+]);
+
+/** Directories only ever look one resource up. */
+export function filterOf(filter: string): Pick<Lookup, "field" | "value"> {
+  if (filter === "") return { value: "" };
+  const [, name = "", quoted = ""] =
+    /^(.{1,64}?) +eq +("(?:[^"\\]|\\.)*")$/i.exec(filter.trim()) ?? [];
+  const [field, value] = [
+    FILTERED.get(name.toLowerCase()),
+    attempt((): string => JSON.parse(quoted)),
+  ];
+  if (field && value !== undefined) return { field, value };
+  throw invalid('A filter must be like userName eq "ann@example.org".', "search");
+}

@@ -1,0 +1,29 @@
+// The provider, as the chat and the routes see it. Its libraries load with the first sign-on, and
+// nothing is asked of it before, so a node starts and serves while it is down.
+
+import type { ProviderPort } from "@parley/chat/asked-node";
+import type { RareWarnings } from "@parley/cluster";
+import type { SignOnConfig } from "../config/company.ts";
+import type { MemberOrigins } from "../http/member-origins.ts";
+import type { Provider } from "./provider.ts";
+
+export interface SignOnParts {
+  readonly config: SignOnConfig;
+  readonly secret: string;
+  readonly origins: Pick<MemberOrigins, "has">;
+  readonly warnings: Pick<RareWarnings, "warn">;
+}
+
+export type SignOn = ProviderPort & Pick<Provider, "readLogout">;
+
+export function signOnPort(parts: SignOnParts): SignOn {
+  let loading: Promise<Provider> | undefined;
+  const provider = () => (loading ??= import("./provider.ts").then((it) => new it.Provider(parts)));
+  return {
+    name: parts.config.name,
+    signInMs: 1_000 * parts.config.sign_in_lasts,
+    begin: async (secret, origin) => (await provider()).begin(secret, origin),
+    finish: async (secret, url) => (await provider()).finish(secret, url),
+    readLogout: async (token) => (await provider()).readLogout(token),
+  };
+}

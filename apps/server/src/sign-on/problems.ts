@@ -1,0 +1,36 @@
+// Says what went wrong with the provider, and who can mend it. No sentence holds a token.
+
+export class Unreachable extends Error {}
+
+/** What the libraries' errors and their causes may have. */
+type Link = Partial<Record<"code" | "claim" | "error" | "status" | "attribute" | "cause", unknown>>;
+
+const CAUSES_MAX = 5;
+
+export function providerProblem(error: unknown): string {
+  const chain: Link[] = [Object(error)];
+  while (chain.at(-1)?.cause && chain.length < CAUSES_MAX) chain.push(Object(chain.at(-1)?.cause));
+  const has = (field: keyof Link, ...values: unknown[]) =>
+    chain.some((one) => values.includes(one[field]));
+  /** Only a bare code, since a visitor can write the query. */
+  const word = (field: keyof Link) =>
+    chain
+      .map((one) => one[field])
+      .findLast((it) => typeof it === "string" && /^\w{1,64}$/.test(it));
+  if (chain.some((one) => one instanceof Unreachable) || has("status", 500, 502, 503, 504)) {
+    return `The provider doesn't answer (${word("code") ?? "timeout"}). Try again later. Admins can use their password.`;
+  }
+  if (has("error", "invalid_grant", "invalid_code"))
+    return "That sign-in was used already, or took too long. Sign in again.";
+  if (has("error", "access_denied"))
+    return "The provider didn't let you in. Try again, or ask an admin for access to Parley.";
+  if (has("error", "invalid_client", "unauthorized_client") || has("status", 401)) {
+    return "The provider refused Parley's client id or secret. Ask an admin to check them. Secrets expire.";
+  }
+  if (has("claim", "exp", "nbf", "iat", "auth_time"))
+    return "The provider's clock and Parley's differ by minutes. Ask an admin to set them.";
+  if (has("attribute", "issuer") || has("claim", "iss") || has("status", 404)) {
+    return "The provider has another issuer. Ask an admin to copy it exactly into sign_on.issuer.";
+  }
+  return `Parley can't use the provider's answer (${word("error") ?? word("code") ?? "invalid"}). Ask an admin to check its settings.`;
+}

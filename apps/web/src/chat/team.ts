@@ -1,0 +1,21 @@
+// The team's name and logo. They are kept, so that the first screen has them at once.
+import { ObservableValue } from "@parley/client/browser";
+import { t } from "../text/texts.ts";
+import { keptValue, write } from "./local-storage.ts";
+
+const KEY = "parley:team";
+
+function brandOf(name: unknown, logoVersion: unknown) {
+  return {
+    name: `${name || t("app.name")}`,
+    logo: logoVersion ? `/logo/${Number(logoVersion)}` : "/icon.svg",
+  };
+}
+
+const [name, logoVersion] = [keptValue(KEY)].flat();
+export const brand = new ObservableValue(brandOf(name, logoVersion));
+
+export function setBrand(name: string, logoVersion: number): void {
+  write(KEY, name || logoVersion ? JSON.stringify([name, logoVersion]) : undefined);
+  brand.set(brandOf(name, logoVersion));
+}

@@ -1,0 +1,51 @@
+// The fields for signing in and up.
+
+import { LIMITS } from "@parley/client/browser";
+import { Field, PasswordField } from "../../ui/form.tsx";
+import { deviceName } from "./device.ts";
+import { t } from "./later-texts.ts";
+
+export function Credentials({ isNew = false, needsToken = false, autoFocus = true }) {
+  const least = LIMITS.passwordBytesMin;
+  return (
+    <>
+      <Field
+        label={t("signIn.username")}
+        hint={isNew ? t("signIn.usernameHint") : ""}
+        name="username"
+        autoComplete="username"
+        autoCapitalize="none"
+        spellCheck={false}
+        required
+        maxLength={LIMITS.usernameBytesMax}
+        autoFocus={autoFocus}
+      />
+      {isNew && (
+        <Field
+          label={t("signIn.name")}
+          hint={t("signIn.nameHint")}
+          name="name"
+          autoComplete="name"
+          maxLength={LIMITS.displayNameBytesMax}
+        />
+      )}
+      <PasswordField
+        label={t("signIn.password")}
+        isNew={isNew}
+        hint={isNew ? t("signIn.passwordHint", { least }) : ""}
+      />
+      {isNew && needsToken && <Field label={t("signIn.setupToken")} name="setup" required />}
+    </>
+  );
+}
+
+/** What those fields say, for Register. */
+export function newAccountIn(value: (name: string) => string) {
+  const optional = { displayName: value("name").trim(), setupToken: value("setup").trim() };
+  return {
+    username: value("username").trim(),
+    password: value("password"),
+    device: deviceName(),
+    ...optional,
+  };
+}

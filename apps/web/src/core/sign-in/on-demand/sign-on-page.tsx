@@ -1,0 +1,76 @@
+// Where the provider sends the browser back to.
+
+import type { ParleyClient, ParleyError } from "@parley/client/browser";
+import { useEffect, useState } from "react";
+import { type SavedSignIn, savedSignIn } from "../../../chat/local-storage.ts";
+import { useAction } from "../../../ui/hooks.ts";
+import type { Closable } from "../../../ui/modal.tsx";
+import { Alert, Button, PrimaryButton, QuietButton } from "../../../ui/parts.tsx";
+import { correct, parse } from "../../../ui/route.ts";
+import { toast } from "../../../ui/toast.tsx";
+import { firstRoom } from "../../rooms/lively-rooms.ts";
+import { deviceName } from "../device.ts";
+import { goToProvider, takeTrip } from "../provider.ts";
+import { signInOf, useVisitor, VisitorForm } from "../visitor.tsx";
+import { t } from "./texts.ts";
+
+/** The node asks the provider up to three times. */
+const PATIENCE = { deadlineMs: 30_000 };
+
+export function SignOnPage({
+  onSignedIn,
+  onClose,
+}: Closable & { readonly onSignedIn: (signIn: SavedSignIn) => void }) {
+  const { client } = useVisitor();
+  const [trip] = useState(takeTrip);
+  const [namesake, setNamesake] = useState("");
+  const { run, problem } = useAction();
+  const leave = (path = trip.back) => {
+    // An invite's secret is read only when the page loads.
+    if (path.includes("#")) return location.replace(path);
+    correct(parse(path));
+    onClose();
+  };
+  const finish = async (visitor: ParleyClient) => {
+    const request = { secret: trip.secret, url: location.href };
+    const actAs = visitor.useToken.bind(visitor);
+    if (trip.isLink) {
+      actAs(savedSignIn()?.token ?? "");
+      await visitor.call("linkProvider", request, PATIENCE);
+      toast({ text: t("signOn.linked") });
+      return leave();
+    }
+    const more = { device: deviceName(), newAccount: trip.newAccount === true };
+    const response = await visitor.call("finishSignOn", { ...request, ...more }, PATIENCE);
+    actAs(response.token, response.revision);
+    const isNew = response.account?.id === response.revision && trip.back === "/";
+    const roomId = isNew ? await firstRoom(visitor).catch(() => 0) : 0;
+    onSignedIn(signInOf(visitor, response));
+    leave(roomId ? `/r/${roomId}` : undefined);
+  };
+  const onRefusal = (error: ParleyError) => {
+    if (error.reason !== "USERNAME_TAKEN") throw error;
+    setNamesake(error.named);
+  };
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the provider's code works once
+  useEffect(() => void (client && run(() => finish(client).catch(onRefusal))), [client]);
+  const again = () =>
+    client && run(() => goToProvider(client, { ...trip, newAccount: namesake !== "" }));
+  if (namesake !== "") {
+    return (
+      <VisitorForm lead={t("signOn.namesake", { name: namesake })} onSubmit={() => leave()}>
+        <p>{t("signOn.howToLink")}</p>
+        <Alert text={problem} />
+        <PrimaryButton type="submit" label={t("signOn.mine")} />
+        <Button label={t("signOn.notMine")} onClick={again} />
+      </VisitorForm>
+    );
+  }
+  return (
+    <VisitorForm lead={problem ? t("signOn.failed") : t("signOn.waiting")} onSubmit={again}>
+      <Alert text={problem} />
+      {problem && <PrimaryButton type="submit" label={t("app.tryAgain")} />}
+      <QuietButton label={t("app.cancel")} onClick={() => leave()} />
+    </VisitorForm>
+  );
+}

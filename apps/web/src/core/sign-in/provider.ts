@@ -1,0 +1,31 @@
+// Sends the browser to the sign-on provider. Only this tab knows the secret that finishes the trip.
+import { newSecret, type ParleyClient } from "@parley/client/browser";
+import { saveServers } from "../../chat/local-storage.ts";
+
+const KEY = "parley:sign-on";
+
+export interface Trip {
+  readonly secret: string;
+  /** The address to come back to. */
+  readonly back: string;
+  /** It connects the account that is signed in. */
+  readonly isLink?: boolean;
+  readonly newAccount?: boolean;
+}
+
+export async function goToProvider(client: ParleyClient, how: Partial<Trip> = {}): Promise<void> {
+  const { origin, pathname, search, hash } = location;
+  const trip: Trip = { back: pathname + search + hash, ...how, secret: newSecret() };
+  const { url } = await client.call("beginSignOn", { secret: trip.secret, origin });
+  sessionStorage.setItem(KEY, JSON.stringify(trip));
+  // This node may be gone by then.
+  saveServers(client.state.nodes);
+  location.assign(url);
+}
+
+/** Once. A trip that this tab has not begun gets a secret that fits nothing. */
+export function takeTrip(): Trip {
+  const kept = sessionStorage.getItem(KEY);
+  sessionStorage.removeItem(KEY);
+  return kept ? JSON.parse(kept) : { secret: newSecret(), back: "/" };
+}

@@ -1,0 +1,132 @@
+// The dialogs behind the list of people.
+
+import type { Person } from "@parley/client/browser";
+import {
+  type Account,
+  newSecret,
+  type ParleyClient,
+  ParleyError,
+  passwordPath,
+} from "@parley/client/browser";
+import { Field, Switch } from "../../../ui/form.tsx";
+import { type Asked, ShownOnce } from "./parts.tsx";
+import { t } from "./texts.ts";
+
+type Someone = Person & Account;
+
+function NameFields({ username = "", displayName = "" }) {
+  return (
+    <>
+      <Field
+        label={t("form.username")}
+        name="username"
+        defaultValue={username}
+        autoCapitalize="none"
+        required
+      />
+      <Field label={t("form.name")} name="name" defaultValue={displayName} />
+    </>
+  );
+}
+
+function linkFor(name: string, secret: string) {
+  const text = t("form.sendLink", { name });
+  return (
+    <ShownOnce text={text} label={t("form.link")} value={location.origin + passwordPath(secret)} />
+  );
+}
+
+export function inviteForm(client: ParleyClient, hasMail: boolean): Asked {
+  return {
+    title: t("staff.invite"),
+    fields: (
+      <>
+        <NameFields />
+        <Field label={t("form.optionalEmail")} name="email" inputMode="email" />
+        <Switch label={t("form.guest")} name="guest" />
+      </>
+    ),
+    action: t("form.invite"),
+    async submit(value) {
+      const [username, email, secret] = [value("username"), value("email").trim(), newSecret()];
+      const more = { displayName: value("name"), guest: value("guest") !== "" };
+      const { created } = await client.call("createAccount", { username, email, secret, ...more });
+      if (!created) throw new ParleyError("USERNAME_TAKEN", "");
+      if (!hasMail || email === "") return linkFor(username, secret);
+      await client.call("mailLink", { username });
+      return <p role="status">{t("staff.mailed")}</p>;
+    },
+  };
+}
+
+export function renameForm(client: ParleyClient, { username, displayName }: Someone): Asked {
+  return {
+    title: t("staff.rename"),
+    fields: <NameFields username={username} displayName={displayName} />,
+    action: t("app.save"),
+    async submit(value) {
+      const ifNew = (field: string, old: string) => (value(field) === old ? "" : value(field));
+      await client.call("renameAccount", {
+        username,
+        newUsername: ifNew("username", username),
+        displayName: ifNew("name", displayName),
+      });
+      return null;
+    },
+  };
+}
+
+export function emailForm(client: ParleyClient, { username, email }: Someone): Asked {
+  const hint = t("form.emailHint", { name: username });
+  return {
+    title: t("staff.setEmail"),
+    fields: (
+      <Field
+        label={t("form.email")}
+        hint={hint}
+        name="email"
+        inputMode="email"
+        defaultValue={email}
+      />
+    ),
+    action: t("app.save"),
+    submit: (value) =>
+      client.call("setEmail", { username, email: value("email") }).then(() => null),
+  };
+}
+
+export function linkForm(client: ParleyClient, { username }: Someone): Asked {
+  const secret = newSecret();
+  return {
+    title: t("staff.link"),
+    fields: <p>{t("form.linkText", { name: username })}</p>,
+    action: t("form.makeLink"),
+    submit: () =>
+      client.call("createPasswordLink", { username, secret }).then(() => linkFor(username, secret)),
+  };
+}
+
+export function signOutForm(
+  client: ParleyClient,
+  { username, hasSecondFactor, linked }: Someone,
+): Asked {
+  return {
+    title: t("staff.signOut"),
+    fields: (
+      <>
+        <p>{t("form.signOutText", { name: username })}</p>
+        {hasSecondFactor && <Switch label={t("form.dropFactor")} name="factor" />}
+        {linked && <Switch label={t("form.unlink")} name="provider" />}
+      </>
+    ),
+    action: t("form.signOut"),
+    submit: (value) =>
+      client
+        .call("resetAccess", {
+          username,
+          secondFactor: !!value("factor"),
+          provider: !!value("provider"),
+        })
+        .then(() => null),
+  };
+}

@@ -1,0 +1,121 @@
+// All public rooms. Private ones are not the admins' business.
+
+import { changeMembers, namesIn, type ParleyClient, type Room } from "@parley/client/browser";
+import { useChat } from "../../../ui/chat-context.ts";
+import { confirm } from "../../../ui/confirm.tsx";
+import { Field, Switch } from "../../../ui/form.tsx";
+import { plainName } from "../../../ui/format.ts";
+import { Menu } from "../../../ui/menu.tsx";
+import { Alert } from "../../../ui/parts.tsx";
+import { linkTo } from "../../../ui/route.ts";
+import { type Asked, NamesField, SearchTable, type TabProps, useAsk, useRows } from "./parts.tsx";
+import { t } from "./texts.ts";
+
+export function Rooms({ run }: TabProps) {
+  const { client } = useChat();
+  const list = useRows(async (asked) => {
+    const { rooms, nextPageToken } = await client.call("listPublicRooms", asked);
+    return [rooms, nextPageToken];
+  });
+  const ask = useAsk(list.reload);
+  const remove = async ({ id: roomId, name }: Room) => {
+    const question = { title: t("halls.deleteQuestion", { name }), action: t("halls.delete") };
+    if (await confirm(question))
+      await run(() => client.call("deleteRoom", { roomId }).then(list.reload));
+  };
+  const menu = (room: Room) => (
+    <Menu
+      label={t("table.manage", { name: room.name })}
+      items={[
+        { label: t("halls.edit"), onSelect: () => ask(editForm(client, room)) },
+        {
+          label: t("halls.add"),
+          onSelect: () => ask(membersForm(client, room, "inviteMember", t("halls.add"))),
+        },
+        {
+          label: t("halls.remove"),
+          onSelect: () => ask(membersForm(client, room, "removeMember", t("halls.remove"))),
+        },
+        { label: t("halls.delete"), isDanger: true, onSelect: () => remove(room) },
+      ]}
+    />
+  );
+  return (
+    <SearchTable
+      list={list}
+      searchLabel={t("halls.search")}
+      keyOf={({ id }) => id}
+      columns={[
+        [t("halls.room"), ({ id, name }) => <a {...linkTo(id)}>#{plainName(name)}</a>],
+        [t("halls.members"), ({ memberCount }) => memberCount],
+        [
+          t("halls.rules"),
+          (room) => RULES.flatMap(([rule, name]) => (room[rule] ? name : [])).join(" · "),
+        ],
+        ["", menu],
+      ]}
+    />
+  );
+}
+
+const RULES = [
+  ["isDefault", t("halls.default"), t("halls.defaultText")],
+  ["announcements", t("halls.announcements"), t("halls.announcementsText")],
+  ["archived", t("halls.archived"), t("halls.archivedText")],
+] as const;
+
+function editForm(client: ParleyClient, room: Room): Asked {
+  return {
+    title: t("halls.edit"),
+    fields: (
+      <>
+        <Field label={t("staff.name")} name="name" defaultValue={room.name} required />
+        {RULES.map(([rule, , text]) => (
+          <Switch key={rule} label={text} name={rule} defaultChecked={room[rule] === true} />
+        ))}
+      </>
+    ),
+    action: t("app.save"),
+    async submit(value) {
+      const [roomId, name] = [room.id, value("name")];
+      const turned = RULES.flatMap(([rule]) =>
+        !value(rule) === !room[rule] ? [] : [[rule, !room[rule]]],
+      );
+      if (name !== room.name) await client.call("updateRoom", { roomId, name });
+      if (turned.length > 0)
+        await client.call("setRoomRules", { roomId, ...Object.fromEntries(turned) });
+      return null;
+    },
+  };
+}
+
+function membersForm(
+  client: ParleyClient,
+  room: Room,
+  operation: "inviteMember" | "removeMember",
+  action: string,
+): Asked {
+  return {
+    title: `#${plainName(room.name)}`,
+    fields: <NamesField label={t("halls.names")} />,
+    action,
+    async submit(value) {
+      const { changed, refused } = await changeMembers(
+        client,
+        operation,
+        room.id,
+        namesIn(value("names")),
+      );
+      return (
+        refused.length > 0 && (
+          <>
+            <p>{t("halls.partly", { done: changed.length })}</p>
+            {refused.map(({ username, message }) => (
+              <Alert key={username} text={`${username}: ${message}`} />
+            ))}
+          </>
+        )
+      );
+    },
+  };
+}

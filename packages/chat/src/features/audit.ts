@@ -1,0 +1,142 @@
+// The audit log. A command declares its entry as `audit`, and the machine records it. Entries hold
+// ids, so a deleted account's names leave them, and a private room's name never shows.
+
+import { type AuditEntry, LIMITS } from "@parley/protocol";
+import { ensure, isWhole } from "../checks.ts";
+import { onePer } from "../collections.ts";
+import { type Feature, keptAfterAccount } from "../feature.ts";
+import { type Act, internalCommand, read } from "../operation.ts";
+import type { Connection } from "../sql/database.ts";
+import { int, rowId, Table, text } from "../sql/table.ts";
+import { isPublic } from "../state/access.ts";
+import type { ApplyContext, Rows } from "../state/context.ts";
+import { pageSize, positionOf, scanPage, wordsMatcher } from "../state/paging.ts";
+import type { ChatState } from "../state/state.ts";
+import { authorName } from "../state/views.ts";
+import { STATE_VERSION_0_3_0 } from "../state-version.ts";
+import { cut } from "../text.ts";
+import { teamOf } from "./team-store.ts";
+
+const AUDIT = new Table("audit", {
+  tag: 100,
+  columns: {
+    /** Counted, since a revision may have several. */
+    id: rowId,
+    atMs: int,
+    ageMs: int,
+    action: text,
+    actorId: int,
+    actor: text,
+    accountId: int,
+    roomId: int,
+    detail: text,
+    remote: text,
+  },
+});
+type AuditRow = typeof AUDIT.blank;
+
+const BEFORE = AUDIT.where("id < ? ORDER BY id DESC");
+const OLDEST = AUDIT.where("id > 0 ORDER BY id LIMIT ?");
+
+const DAY_MS = 24 * 60 * 60 * 1000;
+const TEXT_BYTES_MAX = 1_024;
+/** More than a command adds, so a backlog shrinks. */
+const PURGED_PER_COMMAND_MAX = 64;
+
+/** The age of the oldest entry. It saves each command a query. */
+const oldestOf = onePer(({ db }: ChatState) => ({ ageMs: oldestAge(db) }));
+
+function oldestAge(db: Connection): number {
+  return db.get(OLDEST, 1)?.ageMs ?? Number.POSITIVE_INFINITY;
+}
+
+export function record(context: ApplyContext, act: Act): void {
+  const { state, db, caller, dateMs: atMs, ageMs } = context;
+  if (state.stateVersion < STATE_VERSION_0_3_0) return;
+  const { actorId = act.actor ? 0 : caller.accountId, accountId = 0, roomId = 0 } = act;
+  const line = (words = "") => cut(words.replaceAll("\0", ""), TEXT_BYTES_MAX);
+  const texts = { action: line(act.action), actor: line(act.actor), detail: line(act.detail) };
+  const id = (db.get(BEFORE, Number.MAX_SAFE_INTEGER)?.id ?? 0) + 1;
+  const row = {
+    id,
+    atMs,
+    ageMs,
+    ...texts,
+    actorId,
+    accountId,
+    roomId,
+    remote: line(caller.remote),
+  };
+  const oldest = oldestOf(state);
+  oldest.ageMs = Math.min(oldest.ageMs, ageMs);
+  db.insert(AUDIT, row);
+  context.changes.push({ kind: "audit", entry: entryView(state, row) });
+}
+
+/** What happens inside a private room is not the admins' business. */
+export function inPublic({ state }: ApplyContext, act: Act): Act | undefined {
+  const room = state.room(act.roomId ?? 0);
+  return room && isPublic(room) ? act : undefined;
+}
+
+/** A `detail` such as "name: Acme, archived, not default". It skips what is undefined. */
+export function changed(fields: Record<string, string | number | boolean | undefined>): string {
+  const said = Object.entries(fields).flatMap(([name, value]) => {
+    if (typeof value === "boolean") return value ? name : `not ${name}`;
+    return value === undefined ? [] : `${name}: ${value}`;
+  });
+  return said.join(", ");
+}
+
+function entryView(rows: Rows, { ageMs, ...row }: AuditRow): AuditEntry {
+  const nameOf = (id: number) => (id === 0 ? "" : authorName(rows.account(id)));
+  const room = row.roomId === 0 ? undefined : rows.room(row.roomId);
+  return {
+    ...row,
+    actor: nameOf(row.actorId) || row.actor,
+    account: nameOf(row.accountId),
+    room: room && isPublic(room) ? room.name : "",
+  };
+}
+
+const recordAct = internalCommand("recordAct", {
+  since: STATE_VERSION_0_3_0,
+  check: ({ actorId, accountId }) =>
+    ensure(isWhole(actorId) && isWhole(accountId), "An id is out of range."),
+  audit: (act) => act,
+  apply() {},
+});
+
+const listAudit = read("listAudit", {
+  by: "admin",
+  action: "read the audit log",
+  answer(context, _admin, request) {
+    const size = pageSize(request.pageSize, LIMITS.auditPageDefault, LIMITS.auditPageMax);
+    const list = ["audit", request.text, request.sinceMs];
+    const before = Number(positionOf(list, request.pageToken) || Number.MAX_SAFE_INTEGER);
+    const hasWords = wordsMatcher(request.text);
+    const isWanted = ({ atMs, action, actor, account, room, detail, remote }: AuditEntry) =>
+      atMs >= request.sinceMs && hasWords(action, actor, account, room, detail, remote);
+    const found = context.db.iterate(BEFORE, before).map((row) => entryView(context, row));
+    const [entries, nextPageToken] = scanPage(list, found, size, ({ id }) => `${id}`, isWanted);
+    return { entries, nextPageToken };
+  },
+});
+
+export const AUDIT_FEATURE: Feature = {
+  operations: [recordAct, listAudit],
+  tables: [keptAfterAccount(AUDIT, "Nobody may erase their own trail. Entries expire by age.")],
+  timer(state) {
+    const oldest = oldestOf(state);
+    return ({ db, ageMs }) => {
+      const expiredMs = ageMs - teamOf(state).auditDays * DAY_MS;
+      if (oldest.ageMs > expiredMs) return;
+      const first = db.all(OLDEST, PURGED_PER_COMMAND_MAX);
+      db.delete(
+        AUDIT,
+        first.filter((row) => row.ageMs <= expiredMs),
+      );
+      oldest.ageMs = oldestAge(db);
+    };
+  },
+};

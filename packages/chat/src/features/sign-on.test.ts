@@ -1,0 +1,103 @@
+import { expect, test } from "vitest";
+import { COMPANY } from "../../test/support/company.ts";
+import { World } from "../../test/support/server-world.ts";
+import { team } from "../../test/support/team.ts";
+
+const secret = "s".repeat(22);
+
+async function company() {
+  const people = await team(await World.upgraded(COMPANY));
+  const enter = (claims: object, newAccount = false) =>
+    people.world.call("finishSignOn", { secret, url: JSON.stringify(claims), newAccount });
+  /** The username, or the reason. */
+  const signOn = (claims: object, newAccount = false) =>
+    enter(claims, newAccount).then(
+      ({ account }) => account?.username,
+      ({ reason }) => reason,
+    );
+  return { ...people, enter, signOn };
+}
+
+test("people are known by their subject, whatever becomes of their names and addresses", async () => {
+  const { ann, signOn } = await company();
+  expect(await signOn({ subject: "1", login: "Dee@a.org", email: "dee@a.org" })).toBe("dee");
+  expect(await signOn({ subject: "2", login: "CORP\\dee", email: "dee@a.org" })).toBe("dee2");
+  expect(await signOn({ subject: "1", login: "bob", email: "new@a.org" })).toBe("dee");
+  expect(await signOn({ subject: "3", name: "Zoë O'Neil" })).toBe("zoë-oneil");
+  expect(await signOn({ subject: "4", login: "😀".repeat(999), name: "\0" })).toBe("person");
+  expect((await ann.call("listPeople", { text: "dee" })).people).toMatchObject([
+    { email: "new@a.org" },
+    { email: "" },
+  ]);
+});
+
+test("an existing account is entered only by its own word or the owner's", async () => {
+  const { ann, bob, cy, signOn } = await company();
+  expect(await signOn({ subject: "1", login: "bob" })).toBe("USERNAME_TAKEN");
+  expect(await signOn({ subject: "1", login: "bob" }, true)).toBe("bob2");
+  expect(await bob.refusal("linkProvider", { secret, url: '{"subject":"1"}' })).toBe(
+    "SIGN_ON_FAILED",
+  );
+  await bob.call("linkProvider", { secret, url: '{"subject":"2"}' });
+  expect(await signOn({ subject: "2" })).toBe("bob");
+  for (const username of ["ann", "cy"])
+    await ann.call("setEmail", { username, email: `${username}@a.org` });
+  expect(await signOn({ subject: "3", email: "CY@a.org" })).toBe("cy");
+  expect(await signOn({ subject: "4", email: "cy@a.org" })).toBe("cy2");
+  expect(await signOn({ subject: "5", email: "ann@a.org" })).toBe("USERNAME_TAKEN");
+  await ann.call("setAccountActive", { username: "cy", active: false });
+  expect(await signOn({ subject: "3" }, true)).toBe("PERMISSION_DENIED");
+  expect(await cy.refusal("unread", {})).toBe("UNAUTHENTICATED");
+});
+
+test("roles and groups follow the claims, and stay as they are without any", async () => {
+  const { ann, enter, signOn } = await company();
+  await ann.call("saveUserGroup", { name: "ops", claim: "group 499" });
+  const standing = async (claims: object) => [
+    (await enter(claims)).account?.admin,
+    (await ann.call("listUserGroups")).groups[0]?.memberCount,
+  ];
+  const groups = Array.from({ length: 500 }, (_, n) => `group ${n}`);
+  expect(await standing({ groups, admin: true })).toEqual([true, 1]);
+  expect(await standing({})).toEqual([true, 1]);
+  expect(await standing({ groups: [], admin: false })).toEqual([undefined, 0]);
+  expect(await signOn({ subject: "2", needsGroups: true })).toBe("SIGN_ON_FAILED");
+  await ann.call("setRoomRules", { roomId: await ann.room("hall", 1), isDefault: true });
+  await enter({ subject: "3", groups: [], guest: true });
+  expect((await ann.call("listPublicRooms")).rooms).toMatchObject([{ memberCount: 1 }]);
+});
+
+test("with passwords off, only admins use theirs, with a second factor", async () => {
+  const { ann, bob } = await company();
+  expect(await (await team()).ann.refusal("updateTeam", { passwordsOff: true })).toBe(
+    "INVALID_ARGUMENT",
+  );
+  await ann.call("updateTeam", { passwordsOff: true });
+  const as = (username: string) => ({ username, password: `${username}-password` });
+  expect(await bob.refusal("login", as("bob"))).toBe("PERMISSION_DENIED passwords_off");
+  expect(await bob.refusal("register", as("dee"))).toBe("REGISTRATION_CLOSED passwords_off");
+  expect(await ann.refusal("login", as("ann"))).toBe("SECOND_FACTOR_REQUIRED");
+  await bob.call("linkProvider", { secret, url: "{}" });
+});
+
+test("a terminal writes nothing until its code is confirmed, and lasts as long as who did", async () => {
+  const { world, enter } = await company();
+  const page = await enter({ login: "dee" });
+  const before = world.log.lastIndex;
+  const { code, token } = await world.call("signInDevice", { secret });
+  expect([token, world.log.lastIndex]).toEqual(["", before]);
+  const typo = world.start(
+    "confirmDevice",
+    { code: (code[0] === "2" ? "3" : "2") + code.slice(1) },
+    page.token,
+  );
+  expect((await world.failure(typo)).reason).toBe("WRONG_CODE");
+  await world.call("confirmDevice", { code: ` ${code.toLowerCase()}` }, page.token);
+  expect((await world.call("signInDevice", { secret: `${secret}x` })).token).toBe("");
+  const { account, tokenExpiresAtMs } = await world.call("signInDevice", { secret });
+  expect([account?.username, tokenExpiresAtMs]).toEqual(["dee", page.tokenExpiresAtMs]);
+  await world.clock.advance(130_000);
+  expect((await world.failure(world.start("signInDevice", { secret }))).reason).toBe(
+    "UNAUTHENTICATED",
+  );
+});

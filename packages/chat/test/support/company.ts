@@ -1,0 +1,35 @@
+// A provider and a mail server for a world under a virtual clock. The server's tests have real ones.
+import { TOTP } from "otpauth";
+import type { MailPort, ProviderPort } from "../../src/asked-node.ts";
+import { signOnFailed } from "../../src/features/sign-on.ts";
+import type { World } from "./server-world.ts";
+
+export const FACTOR_SECRET = "A234".repeat(8);
+
+export function codeAt({ clock }: World, secret = FACTOR_SECRET): string {
+  return new TOTP({ secret }).generate({ timestamp: clock.wallMs() });
+}
+
+/** The provider takes the claims from the address, which is JSON. */
+export const COMPANY: { provider: ProviderPort; mail: MailPort } = {
+  mail: { sendTest: async () => {} },
+  provider: {
+    name: "Acme ID",
+    signInMs: 7 * 24 * 3_600_000,
+    begin: async () => "https://id.test/",
+    async finish(_secret, url) {
+      if (!url.startsWith("{")) throw signOnFailed("Refused.");
+      const { subject = "1", ...claims } = JSON.parse(url);
+      const identity = { issuer: "https://id.test", subject, objectId: subject };
+      return {
+        identity,
+        session: "",
+        login: "",
+        name: "",
+        email: "",
+        needsGroups: false,
+        ...claims,
+      };
+    },
+  },
+};

@@ -1,0 +1,203 @@
+// A new administrator's first hour, with a real provider: from an empty cluster to colleagues in it.
+import { readFileSync } from "node:fs";
+import { TOTP } from "otpauth";
+import type { Page } from "playwright-core";
+import { afterAll, beforeAll, describe, test } from "vitest";
+import { ParleyProcess } from "../../harness/command.ts";
+import { CHROMIUM, hasNoViolations, Person } from "../chromium.ts";
+import { say } from "../steps/composer.ts";
+
+const PASSWORD = "a long password";
+const LOGO =
+  '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 2 2"><circle cx="1" cy="1" r="1" fill="teal"/></svg>';
+const IN_TURN = { concurrent: false };
+const SLOW = { ...IN_TURN, tags: "slow" };
+
+const press = (page: Page, name: string) =>
+  page.getByRole("button", { name, exact: true }).last().click();
+const fill = (page: Page, label: string, text: string) =>
+  page.getByLabel(label, { exact: true }).last().fill(text);
+const shot = async (page: Page, name: string) =>
+  void (process.env.SHOTS && (await page.screenshot({ path: `/tmp/shots/${name}.png` })));
+
+describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurrent: true }, () => {
+  const stage = new Stage();
+  const people: Person[] = [];
+  let provider: TestProvider;
+  let boss: Page;
+  let ada: Page;
+
+  beforeAll(async () => {
+    provider = await TestProvider.start();
+    await stage.open(await quietCluster(3, provider.settings()));
+    provider.serve(...[1, 2, 3].map((node) => stage.originOf(node)));
+  }, 180_000);
+  afterAll(async () => {
+    await Promise.all(people.map(({ context }) => context.close()));
+    await stage.cluster.destroy();
+    provider.close();
+  });
+
+  async function arrive(node: number): Promise<Page> {
+    const person = await Person.arrive(stage.browser, "", stage.originOf(node));
+    people.push(person);
+    return person.page;
+  }
+  async function atProvider(page: Page, name: string): Promise<void> {
+    await fill(page, "Work name", name);
+    await page.keyboard.press("Enter");
+  }
+
+  test(
+    "is set up on one screen, and a colleague signs on into its default room",
+    IN_TURN,
+    async ({ expect }) => {
+      boss = await arrive(1);
+      await fill(boss, "Team name", "Acme");
+      await boss
+        .getByLabel("Logo")
+        .setInputFiles({ name: "logo.svg", mimeType: "image/svg+xml", buffer: Buffer.from(LOGO) });
+      await fill(boss, "Username", "boss");
+      await fill(boss, "Password", PASSWORD);
+      await shot(boss, "setup");
+      await press(boss, "Create team");
+      expect(await boss.getByLabel("Invite link").inputValue()).toContain("/join#");
+      await press(boss, "Open the chat");
+
+      ada = await arrive(2);
+      await ada.getByRole("heading", { name: "Acme" }).waitFor();
+      await expect
+        .poll(() => ada.locator("img").evaluate((it: HTMLImageElement) => it.naturalWidth))
+        .toBe(120);
+      await shot(ada, "signin");
+      await press(ada, "Continue with Acme ID");
+      await atProvider(ada, "ada");
+      await say(ada, "Hello from the provider");
+      await boss.getByRole("log").getByText("Hello from the provider").waitFor();
+      await expect.poll(() => ada.title()).toBe("#general · Acme");
+      await openConsole(boss, "Audit log");
+      await boss.getByRole("row", { name: /ada sign_in single sign-on/ }).waitFor();
+      expect(people.flatMap(({ complaints }) => complaints)).toEqual([]);
+    },
+  );
+
+  test("a sign-on ends at another node when its own is killed", SLOW, async () => {
+    const page = await arrive(3);
+    await page.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
+    await press(page, "Continue with Acme ID");
+    await page.getByLabel("Work name").waitFor();
+    stage.cluster.kill(3);
+    await atProvider(page, "bea");
+    await say(page, "My node is gone");
+    await ada.getByRole("log").getByText("My node is gone").waitFor();
+    await stage.cluster.heal();
+  });
+
+  test("a terminal signs in by a code", SLOW, async ({ expect, onTestFinished }) => {
+    const env = { XDG_STATE_HOME: stage.cluster.dir };
+    const login = new ParleyProcess(
+      ["login", "--browser", "--server", stage.cluster.addresses.join()],
+      { env },
+    );
+    onTestFinished(() => login.end("SIGKILL"));
+    await expect.poll(() => login.stderr).toContain("enter the code");
+    await ada.goto(`${stage.originOf(2)}/device`);
+    await fill(ada, "Code", login.stderr.trim().slice(-14));
+    await hasNoViolations(ada);
+    await shot(ada, "device");
+    await press(ada, "Confirm");
+    await expect.poll(() => login.stdout).toContain("Signed in as ada.");
+    await ada.goBack();
+  });
+
+  test("the console manages people, groups, rooms and calls", SLOW, async ({ expect }) => {
+    await openTab(boss, "People");
+    await press(boss, "Invite someone");
+    await fill(boss, "Username", "gus");
+    await boss.getByRole("switch").check();
+    await shot(boss, "invite");
+    await press(boss, "Invite");
+    await boss.getByLabel("Password link").press("Escape");
+    await boss.getByRole("row", { name: /gus Guest Invited/ }).waitFor();
+    await openTab(boss, "Groups");
+    await press(boss, "New group");
+    await fill(boss, "Name", "backend");
+    await fill(boss, "Usernames", "@ada,\ngus");
+    await shot(boss, "group");
+    await press(boss, "Save");
+    await openTab(boss, "Rooms");
+    await manage(boss, "general", "Add people");
+    await fill(boss, "Usernames and groups", "@backend nobody");
+    await press(boss, "Add people");
+    await boss.getByText("It worked for 1, but not for these:").waitFor();
+    await boss.keyboard.press("Escape");
+    await openTab(boss, "Settings");
+    await fill(boss, "Address of the call button", `${stage.originOf(1)}/livez?{id}`);
+    await boss.keyboard.press("Enter");
+    const [meeting] = await Promise.all([
+      ada.context().waitForEvent("page"),
+      press(ada, "Start a call"),
+    ]);
+    await ada.getByRole("log").getByText(`Join my call: ${meeting.url()}`).waitFor();
+    await meeting.close();
+    await openTab(boss, "Rooms");
+    await manage(boss, "general", "Edit room");
+    await boss.getByRole("switch", { name: /Only admins post/ }).check();
+    await press(boss, "Save");
+    await ada.getByText("Only admins post here.").waitFor();
+    await shot(ada, "room");
+    for (const tab of ["Overview", "People", "Rooms", "Groups", "Settings", "Audit log"]) {
+      await openTab(boss, tab);
+      await hasNoViolations(boss, tab);
+      await shot(boss, tab);
+    }
+    const [download] = await Promise.all([
+      boss.waitForEvent("download"),
+      press(boss, "Export CSV"),
+    ]);
+    expect(readFileSync(await download.path(), "utf8")).toContain('"boss","room.rules"');
+    await openTab(boss, "People");
+    await manage(boss, "ada", "Admin");
+    await ada.getByRole("link", { name: "Administration" }).waitFor();
+    await confirming(boss, () => manage(boss, "ada", "Deactivate"));
+    await press(ada, "Continue with Acme ID");
+    await ada.getByText("The account ada is deactivated.").waitFor();
+  });
+
+  test(
+    "the owner connects, turns passwords off, and gets in while the provider is down",
+    SLOW,
+    async ({ expect }) => {
+      await openAccount(boss, "Security");
+      await press(boss, "Add second factor");
+      await shot(boss, "security");
+      await press(boss, "Connect");
+      await atProvider(boss, "chief");
+      await boss.getByText("Your account is connected.").waitFor();
+      await openTab(boss, "Settings");
+      await confirming(boss, () => boss.getByRole("switch", { name: /Allow passwords/ }).click());
+      await boss.getByText("Saved.").waitFor();
+      provider.before = () => "down";
+      const withPassword = async () => {
+        const page = await arrive(1);
+        await press(page, "Admins: use a password");
+        await fill(page, "Username", "boss");
+        await fill(page, "Password", PASSWORD);
+        await press(page, "Sign in");
+        return page;
+      };
+      const first = await withPassword();
+      const secret = (await first.locator(".factor code").innerText()).replaceAll(" ", "");
+      await hasNoViolations(first);
+      await shot(first, "factor");
+      await fill(first, "Code", new TOTP({ secret }).generate());
+      await press(first, "Sign in");
+      const [recoveryCode = ""] = (await first.locator(".factor pre").innerText()).split("\n");
+      const second = await withPassword();
+      await fill(second, "Code", recoveryCode);
+      await press(second, "Sign in");
+      await second.getByRole("link", { name: "Administration" }).waitFor();
+      expect(people.flatMap(({ complaints }) => complaints)).toEqual([]);
+    },
+  );
+});
