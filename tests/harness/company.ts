@@ -1,7 +1,7 @@
 // A server in this process with an owner, and clients for it.
 import { ParleyClient, SINCE_0_3_0 } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
-import { startServer } from "../install/support/release.ts";
+import { startServer } from "./running-server.ts";
 import { until } from "./until.ts";
 
 export const PASSWORD = "correct horse";

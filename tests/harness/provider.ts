@@ -3,6 +3,7 @@ import { generateKeyPairSync, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
+import { decodeJwt, SignJWT } from "jose";
 import Provider from "oidc-provider";
 
 export const CLIENT_SECRET = "the-client.s~secret";
@@ -65,7 +66,7 @@ export class TestProvider {
         Grant: 600,
         Interaction: 600,
         Session: 600,
-        IdToken: () => 600 - this.lateSeconds,
+        IdToken: 600,
       },
       claims: {
         email: ["email", "email_verified"],
@@ -83,6 +84,19 @@ export class TestProvider {
           ...this.claims[sub],
         }),
       }),
+    });
+    this.#provider.use(async (context, next) => {
+      await next();
+      const body = context.body as { id_token?: string } | undefined;
+      if (this.lateSeconds === 0 || body?.id_token === undefined) return;
+      const { iat = 0, exp = 0, ...claims } = decodeJwt(body.id_token);
+      body.id_token = await new SignJWT({
+        ...claims,
+        iat: iat - this.lateSeconds,
+        exp: exp - this.lateSeconds,
+      })
+        .setProtectedHeader({ alg: "RS256" })
+        .sign(privateKey);
     });
     this.#answer = this.#provider.callback();
   }

@@ -4,8 +4,12 @@ import { TOTP } from "otpauth";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { ParleyProcess } from "../../harness/command.ts";
+import { TestProvider } from "../../harness/provider.ts";
 import { CHROMIUM, hasNoViolations, Person } from "../chromium.ts";
+import { quietCluster } from "../quiet-cluster.ts";
+import { Stage } from "../stage.ts";
 import { say } from "../steps/composer.ts";
+import { confirming, manage, openAccount, openConsole, openTab } from "../steps/shell.ts";
 
 const PASSWORD = "a long password";
 const LOGO =
@@ -187,12 +191,17 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
         return page;
       };
       const first = await withPassword();
-      const secret = (await first.locator(".factor code").innerText()).replaceAll(" ", "");
+      const secret = ((await first.locator(".factor code").textContent()) ?? "").replaceAll(
+        " ",
+        "",
+      );
       await hasNoViolations(first);
       await shot(first, "factor");
       await fill(first, "Code", new TOTP({ secret }).generate());
       await press(first, "Sign in");
-      const [recoveryCode = ""] = (await first.locator(".factor pre").innerText()).split("\n");
+      const [recoveryCode = ""] = ((await first.locator(".factor pre").textContent()) ?? "").split(
+        "\n",
+      );
       const second = await withPassword();
       await fill(second, "Code", recoveryCode);
       await press(second, "Sign in");

@@ -17,8 +17,9 @@ export function providerProblem(error: unknown): string {
     chain
       .map((one) => one[field])
       .findLast((it) => typeof it === "string" && /^\w{1,64}$/.test(it));
-  if (chain.some((one) => one instanceof Unreachable) || has("status", 500, 502, 503, 504)) {
-    return `The provider doesn't answer (${word("code") ?? "timeout"}). Try again later. Admins can use their password.`;
+  const outage = [500, 502, 503, 504].find((status) => has("status", status));
+  if (outage || chain.some((one) => one instanceof Unreachable)) {
+    return `The provider doesn't answer (${outage ?? word("code") ?? "timeout"}). Try again later. Admins can use their password.`;
   }
   if (has("error", "invalid_grant", "invalid_code"))
     return "That sign-in was used already, or took too long. Sign in again.";

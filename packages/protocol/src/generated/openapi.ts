@@ -1999,7 +1999,7 @@ export const OPENAPI: object = {
     "tags": [
      "Chat"
     ],
-    "description": "Joins a public room, or an invite's room. Its own errors: ROOM_NOT_FOUND, BANNED, INVITE_NOT_FOUND, LIMIT_REACHED.",
+    "description": "Joins a public room, or an invite's room. Its own errors: ROOM_NOT_FOUND, BANNED, INVITE_NOT_FOUND, LIMIT_REACHED, PERMISSION_DENIED.",
     "requestBody": {
      "content": {
       "application/json": {
@@ -3322,7 +3322,7 @@ export const OPENAPI: object = {
     "tags": [
      "Chat"
     ],
-    "description": "Creates a room, with the caller as its owner. Its own errors: ROOM_NAME_TAKEN, LIMIT_REACHED.",
+    "description": "Creates a room, with the caller as its owner. Its own errors: ROOM_NAME_TAKEN, LIMIT_REACHED, PERMISSION_DENIED.",
     "requestBody": {
      "content": {
       "application/json": {
