@@ -327,7 +327,7 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
       await ann("login", { ...login, code });
       await ann("removeSecondFactor", { code });
     }
-    await asAnn("linkProvider", { secret: SECRET, url: "{}" });
+    await asAnn("linkProvider", { password: "ann-password", secret: SECRET, url: "{}" });
     await asRoot("setAccountActive", { username: "ann", active: false });
     await ann("finishSignOn", { secret: SECRET, url: "{}" });
   },

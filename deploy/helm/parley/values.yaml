@@ -63,7 +63,7 @@ backup:
   # Public keys from `parley backup-key`.
   encryptTo: []
 
-# Its keys become variables, such as AWS_ACCESS_KEY_ID. It need not exist.
+# Its keys become variables, such as AWS_ACCESS_KEY_ID or PARLEY_SIGN_ON_SECRET. It need not exist.
 envSecret: parley-env
 
 # What a new cluster starts from. Pods that have data, or whose cluster runs, ignore it.

@@ -129,6 +129,9 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
     await fill(boss, "Usernames", "@ada,\ngus");
     await shot(boss, "group");
     await press(boss, "Save");
+    await boss.getByRole("row", { name: /backend/ }).waitFor();
+    await say(ada, "@backend, lunch?");
+    await ada.locator(".mentioned", { hasText: /^@backend$/ }).waitFor();
     await openTab(boss, "Rooms");
     await manage(boss, "general", "Add people");
     await fill(boss, "Usernames and groups", "@backend nobody");
@@ -177,6 +180,8 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
       await shot(boss, "security");
       await press(boss, "Connect");
       await atProvider(boss, "chief");
+      await fill(boss, "Password", PASSWORD);
+      await press(boss, "Connect");
       await boss.getByText("Your account is connected.").waitFor();
       await openTab(boss, "Settings");
       await confirming(boss, () => boss.getByRole("switch", { name: /Allow passwords/ }).click());

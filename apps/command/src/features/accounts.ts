@@ -33,6 +33,7 @@ const SUBCOMMANDS: Commands = {
       print(reply, [
         `${account} now owns this instance. Unused password links no longer work.`,
         `To replace imported ones, ${account} can run \`parley accounts import <file> --renew\`.`,
+        "If a directory syncs your people, it needs a new `parley scim token`.",
       ]);
     },
   }),

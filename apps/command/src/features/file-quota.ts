@@ -36,7 +36,7 @@ function quotaOf(words: readonly string[]): number | undefined {
 async function fileUse(call: Connected["call"]) {
   const own = await call("getAccount");
   if (!administers(own.account)) {
-    const message = "Only the instance owner can see file storage use.";
+    const message = "Only the instance owner and admins can see file storage use.";
     throw new ParleyError("PERMISSION_DENIED", message);
   }
   if (own.allFileBytesMax === 0) {

@@ -6,7 +6,7 @@ import { AccountRole, LIMITS, ParleyError, type Person } from "@parley/protocol"
 import { signedIn } from "../connect/kinds.ts";
 import { linkLine } from "../connect/links.ts";
 import { ACCOUNT, limitOption } from "../connect/options.ts";
-import { checkSendsMail } from "../connect/registration.ts";
+import { checkSendsMail, entranceOf } from "../connect/registration.ts";
 import { argument, type Commands, flag, group, option, YES } from "../framework/entry.ts";
 import { confirmDeletion } from "../framework/prompt.ts";
 import { printable } from "../text/format.ts";
@@ -67,6 +67,9 @@ const PEOPLE: Commands = {
       { client, trust, call, print },
     ) {
       if (mail) await checkSendsMail({ call });
+      // An older server would skip these fields, and make a guest a member.
+      if ((guest || email) && !(await entranceOf({ call })))
+        throw new UsageError("Upgrade all servers before you use --guest or --email.");
       const secret = newSecret();
       const reply = await call("createAccount", { username, displayName, email, guest, secret });
       if (!reply.created)

@@ -2,7 +2,8 @@
 
 import { isClosed, SINCE_0_3_0 } from "@parley/client";
 import { pc } from "@parley/platform/colours";
-import { type Room, RoomVisibility } from "@parley/protocol";
+import { LIMITS, type Room, RoomVisibility } from "@parley/protocol";
+import type { Caller } from "../connect/connection.ts";
 import { inRoom, signedIn } from "../connect/kinds.ts";
 import { findDirect, joinByReference, listRooms, openDirect } from "../connect/lookups.ts";
 import { argument, type Commands, flag, option } from "../framework/entry.ts";
@@ -22,9 +23,12 @@ export const commands: Commands = {
     takes: {
       pattern: argument("[pattern]", "filter by name, with * and ? as wildcards").or(""),
       others: flag("--public", "list public rooms you haven't joined"),
+      archived: flag("--archived", "list archived public rooms (admins)"),
     },
-    async run({ pattern, others, json }, { call, print }) {
-      const { rooms, staleMs } = await listRooms({ call }, { public: others, pattern });
+    async run({ pattern, others, archived, json }, { call, print }) {
+      const { rooms, staleMs } = await (archived
+        ? archivedRooms({ call }, pattern)
+        : listRooms({ call }, { public: others, pattern }));
       const unread = json || others ? [] : (await call("unread")).rooms;
       const counts = new Map(unread.map(({ roomId, unreadCount }) => [roomId, unreadCount]));
       const lines = rooms.length === 0 ? "None." : roomLines(rooms, (id) => counts.get(id) ?? 0);
@@ -159,4 +163,19 @@ function roomLines(rooms: readonly Room[], unreadIn: (roomId: number) => number)
     ["unread", ({ id }) => (unreadIn(id) > 0 ? pc.bold(pc.yellow(unreadIn(id))) : ""), "right"],
     ["topic", (room) => printable(roomTopic(room))],
   ]);
+}
+
+async function archivedRooms({ call }: Caller, pattern: string) {
+  const request = {
+    text: pattern.replace(/[*?]/g, " "),
+    pageSize: LIMITS.roomsPageMax,
+    pageToken: "",
+  };
+  const rooms: Room[] = [];
+  do {
+    const page = await call("listPublicRooms", request);
+    rooms.push(...page.rooms.filter(({ archived }) => archived));
+    request.pageToken = page.nextPageToken;
+  } while (request.pageToken !== "");
+  return { rooms, staleMs: 0 };
 }

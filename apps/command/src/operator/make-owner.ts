@@ -26,6 +26,7 @@ export const commands: Commands = {
       ).catch(() => path);
       print(
         { ...reply, path },
+        "If a directory syncs your people, a new owner must give it a new `parley scim token`.",
         `${flags.account} now owns this instance. This link sets their password once, within a day:`,
         line,
       );

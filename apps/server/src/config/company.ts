@@ -78,9 +78,7 @@ export const signOnSettings = v.pipe(
     admin_groups: v.optional(
       about(groups, "Their people become admins, and nobody else stays one.", "none"),
     ),
-    guest_groups: v.optional(
-      about(groups, "Their people become guests, and nobody else stays one.", "none"),
-    ),
+    guest_groups: v.optional(about(groups, "Their people become guests.", "none")),
     sign_in_lasts: v.optional(
       about(seconds(60, 365 * DAY_SECONDS), "After so long, people sign in at the provider again."),
       "30 days",

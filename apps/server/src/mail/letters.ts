@@ -92,7 +92,7 @@ export function escaped(text: string): string {
 export const PAGE_STYLE =
   "font:16px/1.5 system-ui,sans-serif;max-width:34em;margin:2em auto;padding:0 1em";
 export const BUTTON_STYLE =
-  "display:inline-block;padding:.6em 1.2em;border:0;border-radius:8px;background:#4f46e5;color:#fff;font:inherit;text-decoration:none";
+  "display:inline-block;padding:.6em 1.2em;border:0;border-radius:8px;background:#1d6650;color:#fff;font:inherit;text-decoration:none";
 
 function asHtml(part: Part): string {
   if (typeof part === "string") return `<p>${escaped(part)}</p>`;

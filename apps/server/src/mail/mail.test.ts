@@ -90,7 +90,7 @@ describe("mail", { concurrent: true }, () => {
       await company.visitor.call("forgotPassword", { name });
     const mail = await nextMail("ann@a.org");
     expect(await setPassword(mail)).toMatchObject({ username: "ann" });
-    expect((await company.owner.call("listAudit", { text: "forgot" })).entries).toHaveLength(1);
+    expect(inbox.get("ann@a.org")).toEqual([]);
     expect(company.server.log.join()).not.toMatch(
       new RegExp(`mail-secret|${passwordSecretIn(linkIn(mail))}`),
     );

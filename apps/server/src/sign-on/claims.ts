@@ -34,7 +34,9 @@ export function readClaims(config: SignOnConfig, idToken: Said, userInfo: Said =
     name: textOf(said.name) || `${textOf(said.given_name)} ${textOf(said.family_name)}`,
     email,
     groups,
-    admin: isIn(config.admin_groups),
+    // Providers leave an empty list out. Entra also does so with a long one, and says so.
+    admin:
+      isIn(config.admin_groups) ?? (config.admin_groups && !said._claim_names ? false : undefined),
     guest: isIn(config.guest_groups),
     needsGroups: config.guest_groups !== undefined,
   };

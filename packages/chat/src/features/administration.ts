@@ -192,6 +192,7 @@ const resetAccess = write("resetAccess", {
   }),
   apply(context, admin, { accountId, secondFactor, provider }) {
     const account = managedPerson(context, admin, accountId);
+    ensure(!secondFactor || account !== admin, "Remove your own second factor in your settings.");
     for (const signIn of context.state.signInsOf(accountId)) closeSignIn(context, signIn);
     if (secondFactor) dropFactor(context, account);
     if (provider) unlink(context, account);

@@ -9,9 +9,10 @@ import { type Act, internalCommand, read } from "../operation.ts";
 import type { Connection } from "../sql/database.ts";
 import { int, rowId, Table, text } from "../sql/table.ts";
 import { isPublic } from "../state/access.ts";
-import type { ApplyContext, Rows } from "../state/context.ts";
+import type { ApplyContext, ReadContext, Rows } from "../state/context.ts";
 import { pageSize, positionOf, scanPage, wordsMatcher } from "../state/paging.ts";
 import type { ChatState } from "../state/state.ts";
+import { dateAtAge } from "../state/time.ts";
 import { authorName } from "../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { cut } from "../text.ts";
@@ -83,7 +84,7 @@ export function inPublic({ state }: ApplyContext, act: Act): Act | undefined {
 export function changed(fields: Record<string, string | number | boolean | undefined>): string {
   const said = Object.entries(fields).flatMap(([name, value]) => {
     if (typeof value === "boolean") return value ? name : `not ${name}`;
-    return value === undefined ? [] : `${name}: ${value}`;
+    return value === undefined ? [] : `${name}: ${value === "" ? "none" : value}`;
   });
   return said.join(", ");
 }
@@ -107,6 +108,14 @@ const recordAct = internalCommand("recordAct", {
   apply() {},
 });
 
+/** Dates may have been set back, so it takes the age to know that no newer entry follows. */
+function* entriesBefore(context: ReadContext, id: number, sinceMs: number): Generator<AuditEntry> {
+  for (const row of context.db.iterate(BEFORE, id)) {
+    if (Math.max(row.atMs, dateAtAge(context.time, row.ageMs)) < sinceMs) return;
+    yield entryView(context, row);
+  }
+}
+
 const listAudit = read("listAudit", {
   by: "admin",
   action: "read the audit log",
@@ -117,7 +126,7 @@ const listAudit = read("listAudit", {
     const hasWords = wordsMatcher(request.text);
     const isWanted = ({ atMs, action, actor, account, room, detail, remote }: AuditEntry) =>
       atMs >= request.sinceMs && hasWords(action, actor, account, room, detail, remote);
-    const found = context.db.iterate(BEFORE, before).map((row) => entryView(context, row));
+    const found = entriesBefore(context, before, request.sinceMs);
     const [entries, nextPageToken] = scanPage(list, found, size, ({ id }) => `${id}`, isWanted);
     return { entries, nextPageToken };
   },

@@ -32,6 +32,7 @@ import {
 } from "./mail-store.ts";
 import { checkMayTake } from "./passwords.ts";
 import { refuseOversizedPassword } from "./sign-ins.ts";
+import { storedTeam } from "./team-store.ts";
 
 const {
   MAIL_KIND_INVITATION: INVITATION,
@@ -108,9 +109,12 @@ const setEmail = write("setEmail", {
   audit: ({ accountId, email }) => ({ action: email ? "email.set" : "email.remove", accountId }),
   apply(context, admin, { accountId, email }) {
     const account = personOf(context, accountId);
-    checkMayTake(admin, account, "set the address of");
+    checkMayTake(context, admin, account, "set the address of");
     checkEmailFree(context, email, accountId);
     saveEmail(context, account, email, "mapped");
+    // So the address lapses if the waiting link is used, as with the admin's own.
+    if (!admin.owner && account.linkHash !== "")
+      context.state.saveAccount(account, { linkMakerId: admin.id });
   },
 });
 
@@ -143,6 +147,7 @@ function mayForget(
 ): account is AccountRow {
   if (!account?.passwordHash || account.deactivated || !mailboxOf(rows, account.id).email)
     return false;
+  if (storedTeam(rows).passwordsOff && !administers(account)) return false;
   return !hasRecentMail(rows, account.id, PASSWORD, nowMs, FORGOTTEN_GAP_MS);
 }
 
@@ -155,7 +160,7 @@ const whoForgot = internalRead(
   },
 );
 
-/** Only a request that leads to a mail reaches the log. */
+/** Only a request that leads to a mail reaches the log. Only its use is audited. */
 const forgotPassword = write("forgotPassword", {
   since: STATE_VERSION_0_3_0,
   async serve(node, request, caller) {
@@ -171,10 +176,6 @@ const forgotPassword = write("forgotPassword", {
   },
   check: checkAccountId,
   retryKey: "idempotent",
-  audit: ({ accountId }, { state, dateMs }) =>
-    mayForget(state, state.liveAccount(accountId), dateMs)
-      ? { action: "password.forgot", accountId }
-      : undefined,
   applyAnonymous(context, { accountId }) {
     const { state, dateMs } = context;
     if (mayForget(state, state.liveAccount(accountId), dateMs))

@@ -144,6 +144,10 @@ export function spendProof(
   db.update(FACTORS, factor, { ...spent, wrongCodes: 0, pausedUntilMs: 0 });
 }
 
+function needsProvider(state: ChatState, account: AccountRow): boolean {
+  return teamOf(state).passwordsOff && !administers(account) && !account.bot;
+}
+
 function needsFactor(state: ChatState, account: AccountRow): boolean {
   const { factorRule, passwordsOff } = teamOf(state);
   if (factorRule === FactorRule.FACTOR_RULE_EVERYBODY) return !account.bot;
@@ -157,7 +161,7 @@ export function checkPasswordIsEnough(
   proof: FactorProof | undefined,
 ): void {
   const { state, db } = context;
-  if (teamOf(state).passwordsOff && !administers(account)) {
+  if (needsProvider(state, account)) {
     const message =
       "Passwords are turned off. Sign in on the page, or with `parley login --browser`.";
     throw denied(message, "passwords_off");
@@ -170,12 +174,13 @@ export function checkPasswordIsEnough(
   }
 }
 
-/** Whoever lacks a factor that they need has a day to go on working. */
+/** Whoever could no longer sign in as they did has a day to go on working. */
 export function shortenWeakSignIns(
   { state, db, changes, ageMs }: ApplyContext,
   account: AccountRow,
 ): void {
-  if (!needsFactor(state, account) || db.get(FACTORS.byKey, account.id)) return;
+  const lacksFactor = needsFactor(state, account) && !db.get(FACTORS.byKey, account.id);
+  if (!lacksFactor && !needsProvider(state, account)) return;
   for (const signIn of state.signInsOf(account.id)) {
     if (db.get(PROVIDER_SIGN_INS.byKey, signIn.id)) continue;
     const expiresAtMs = Math.min(signIn.expiresAtMs, ageMs + DAY_MS);

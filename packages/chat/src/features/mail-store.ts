@@ -1,7 +1,7 @@
 // People's addresses, and the mail that waits for them. A mail's row says only whom it is for, and
 // why. Its words and its secret are made when it is sent.
 
-import { LIMITS, type MailKind, ParleyError } from "@parley/protocol";
+import { LIMITS, MailKind, ParleyError } from "@parley/protocol";
 import { ensure } from "../checks.ts";
 import { bool, int, rowId, Table, text } from "../sql/table.ts";
 import type { ApplyContext, Rows } from "../state/context.ts";
@@ -102,7 +102,9 @@ export function queueMail(
   const last = db.get(MAIL_OF_KIND, accountId, kind);
   const triedAtMs = Math.min(last?.triedAtMs ?? 0, dateMs);
   if (last) db.delete(MAILS, [last]);
-  const dueAtMs = Math.max(1, dateMs, triedAtMs + gapMs);
+  // Somebody waits for the other kinds, so those pass these.
+  const isBulk = kind === MailKind.MAIL_KIND_INVITATION || kind === MailKind.MAIL_KIND_DIGEST;
+  const dueAtMs = Math.max(1, isBulk ? dateMs : 0, triedAtMs + gapMs);
   db.insert(MAILS, { ...MAILS.blank, id, accountId, kind, dueAtMs, triedAtMs });
 }
 
@@ -116,4 +118,9 @@ export function hasRecentMail(
 ): boolean {
   const last = db.get(MAIL_OF_KIND, accountId, kind);
   return last !== undefined && (last.dueAtMs > 0 || Math.abs(nowMs - last.triedAtMs) < gapMs);
+}
+
+export function dropLinkMails({ db }: ApplyContext, accountId: number): void {
+  for (const kind of [MailKind.MAIL_KIND_INVITATION, MailKind.MAIL_KIND_PASSWORD])
+    db.delete(MAILS, db.all(MAIL_OF_KIND, accountId, kind));
 }

@@ -141,6 +141,7 @@ const inviteMember = write("inviteMember", {
     const { state } = context;
     const { room, member: inviter } = namedRoomAuthority(context, command.roomId, account);
     checkRank(account, "member", "add people");
+    if (room.archived) throw denied("This room is archived.", "archived");
     const invited = accountOf(context, command.accountId);
     const about = { subject: "account", named: invited.username } as const;
     const row = state.memberRow(room.id, invited.id);

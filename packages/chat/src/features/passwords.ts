@@ -22,13 +22,15 @@ import { onePer } from "../collections.ts";
 import type { Feature } from "../feature.ts";
 import { logged, served, write } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
-import { accountOf, isDirect, isInUse } from "../state/access.ts";
+import { accountOf, isDirect, isInUse, isPublic } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
 import type { ChatState } from "../state/state.ts";
 import type { AccountRow, RoomRow } from "../state/tables.ts";
 import { dateAtAge } from "../state/time.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, validatePassword, validateSecret } from "../text.ts";
+import { PROVISIONS } from "./identities.ts";
+import { dropLinkMails, MAILBOXES, mailboxOf, saveEmail } from "./mail-store.ts";
 import { passOwnership } from "./membership.ts";
 import { checkPasswordUnchanged, closeSignIn, refuseOversizedPassword } from "./sign-ins.ts";
 
@@ -136,9 +138,11 @@ export function saveWithLink(
   if (account.deactivated) throw accountDeactivated(account);
   checkPerson(account);
   const maker = state.account(context.caller.accountId);
-  if (maker !== undefined) checkMayTake(maker, account, "make a password link for");
+  if (maker !== undefined) checkMayTake(context, maker, account, "make a password link for");
   const linkHash = hexOf(secretHash);
   checkSecretUnused(context, secretHash);
+  // Each further attempt to mail one would replace it.
+  if (maker !== undefined) dropLinkMails(context, account.id);
   state.saveAccount(account, {
     linkHash,
     linkExpiresAtMs: ageMs + ttlMs,
@@ -151,10 +155,21 @@ export function checkSecretUnused({ state }: ApplyContext, secretHash: Uint8Arra
   ensure(!linksOf(state).has(hexOf(secretHash)), "The secret is in use.");
 }
 
-/** Admins can't read private rooms, so they get no way into an account that has any. */
-export function checkMayTake(actor: AccountRow, account: AccountRow, action: string): void {
-  if (actor !== account && isInUse(account))
-    checkRank(actor, "owner", `${action} an account that is in use`);
+/** Admins can't read private rooms, so they get no way into an account that is somebody's. */
+export function checkMayTake(
+  { state, db }: ApplyContext,
+  actor: AccountRow,
+  account: AccountRow,
+  action: string,
+): void {
+  // An admin who came through the provider needs a first password for its outages.
+  if (actor === account && account.passwordHash === "") return;
+  const isClosed = (room?: RoomRow) => room && !isPublic(room) && !state.member(room.id, actor.id);
+  const isSomebodys =
+    isInUse(account) ||
+    db.get(PROVISIONS.byKey, account.id) !== undefined ||
+    [...state.roomIdsOf(account.id)].some((roomId) => isClosed(state.room(roomId)));
+  if (isSomebodys) checkRank(actor, "owner", `${action} an account that is in use`);
 }
 
 export const NO_LINK = { linkHash: "", linkExpiresAtMs: 0, linkMakerId: 0 };
@@ -207,6 +222,9 @@ const usePasswordLink = write("usePasswordLink", {
     if (account === undefined || account.linkExpiresAtMs <= ageMs) {
       throw new ParleyError("PASSWORD_LINK_NOT_FOUND", "This link is invalid or has expired.");
     }
+    // An admin who holds the link or the address must not share the account with who holds the other.
+    const isFromAdmin = ![0, account.id].includes(account.linkMakerId);
+    if (isFromAdmin) saveEmail(context, account, "", "confirmed");
     replacePassword(context, account, command.passwordHash, 0);
     return { username: account.username };
   },
@@ -225,6 +243,9 @@ function replacePassword(
   const orphaned = account.passwordHash === "" ? orphanedRooms(context, account) : [];
   const change = { passwordHash, credentialsRevision: context.revision };
   context.saveAccount(account, { ...change, ...NO_LINK });
+  // Whoever knew the old password may have asked for that address.
+  const mailbox = mailboxOf(context, account.id);
+  if (mailbox.unconfirmed !== "") context.db.put(MAILBOXES, { ...mailbox, unconfirmed: "" });
   for (const room of orphaned) passOwnership(context, room);
   for (const signIn of context.state.signInsOf(account.id)) {
     if (signIn.id !== keepSessionId) closeSignIn(context, signIn, "unasked");

@@ -29,6 +29,7 @@ import {
   SCIM_TOKEN,
 } from "./identities.ts";
 import { checkEmail, checkEmailFree, MAILBOX_AT, mailboxOf, saveEmail } from "./mail-store.ts";
+import { NO_LINK } from "./passwords.ts";
 import {
   ALL_USER_GROUPS,
   PEOPLE_OF_GROUP,
@@ -110,6 +111,8 @@ const provisionPerson = logged("provisionPerson", Provisioned, {
     const { givenName = before.givenName, familyName = before.familyName } = command;
     const row = { accountId, login, externalId, givenName, familyName };
     db.put(PROVISIONS, row);
+    // An admin knows that link, and the account is now somebody's.
+    if (![0, accountId].includes(account.linkMakerId)) state.saveAccount(account, NO_LINK);
     if (displayName !== account.displayName) context.publishAccount(account, { displayName });
     // A later colleague with the same address must not inherit the account.
     const { active, email } = command.remove ? { active: false, email: "" } : command;

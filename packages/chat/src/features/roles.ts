@@ -10,9 +10,11 @@ import type { AccountRow } from "../state/tables.ts";
 import { accountView } from "../state/views.ts";
 import { STATE_VERSION_0_2_0, STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { setActive } from "./administration.ts";
+import { record } from "./audit.ts";
 import { dropFactor } from "./factor-checks.ts";
-import { dropScimToken } from "./identities.ts";
+import { dropScimToken, SCIM_TOKEN } from "./identities.ts";
 import { dropInvitesTo } from "./invites.ts";
+import { dropLinkMails } from "./mail-store.ts";
 import { checkSecretUnused, NO_LINK, saveWithLink } from "./passwords.ts";
 
 const {
@@ -100,6 +102,7 @@ const makeOwner = logged("makeOwner", MakeOwnerResponse, {
     setActive(context, heir, true);
     if (!heir.owner) handOver(context, heir);
     dropFactor(context, heir);
+    dropLinkMails(context, heir.id);
     saveWithLink(context, heir, { secretHash, ttlMs: LIMITS.passwordLinkTtlMsDefault });
   },
 });
@@ -110,6 +113,8 @@ function handOver(context: ApplyContext, heir: AccountRow): void {
   // The former owner knows the links' secrets and the directory's, and could take over accounts.
   const linked = [...state.usernameKeys.values()].filter(({ linkHash }) => linkHash !== "");
   for (const account of linked.sort((x, y) => x.id - y.id)) state.saveAccount(account, NO_LINK);
+  if (context.db.get(SCIM_TOKEN.byKey, 1))
+    record(context, { action: "settings.scim", detail: "off, for the new owner" });
   dropScimToken(context);
   const former = state.account(state.instanceOwnerId);
   if (former !== undefined) context.publishAccount(former, { owner: false });

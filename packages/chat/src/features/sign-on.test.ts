@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { COMPANY } from "../../test/support/company.ts";
+import { COMPANY, codeAt, FACTOR_SECRET } from "../../test/support/company.ts";
 import { World } from "../../test/support/server-world.ts";
 import { team } from "../../test/support/team.ts";
 
@@ -35,10 +35,13 @@ test("an existing account is entered only by its own word or the owner's", async
   const { ann, bob, cy, signOn } = await company();
   expect(await signOn({ subject: "1", login: "bob" })).toBe("USERNAME_TAKEN");
   expect(await signOn({ subject: "1", login: "bob" }, true)).toBe("bob2");
-  expect(await bob.refusal("linkProvider", { secret, url: '{"subject":"1"}' })).toBe(
-    "SIGN_ON_FAILED",
+  expect(
+    await bob.refusal("linkProvider", { secret, password: "bob-password", url: '{"subject":"1"}' }),
+  ).toBe("SIGN_ON_FAILED");
+  expect(await bob.refusal("linkProvider", { secret, url: '{"subject":"2"}' })).toContain(
+    "WRONG_CREDENTIALS",
   );
-  await bob.call("linkProvider", { secret, url: '{"subject":"2"}' });
+  await bob.call("linkProvider", { secret, password: "bob-password", url: '{"subject":"2"}' });
   expect(await signOn({ subject: "2" })).toBe("bob");
   for (const username of ["ann", "cy"])
     await ann.call("setEmail", { username, email: `${username}@a.org` });
@@ -68,7 +71,7 @@ test("roles and groups follow the claims, and stay as they are without any", asy
 });
 
 test("with passwords off, only admins use theirs, with a second factor", async () => {
-  const { ann, bob } = await company();
+  const { world, ann, bob } = await company();
   expect(await (await team()).ann.refusal("updateTeam", { passwordsOff: true })).toBe(
     "INVALID_ARGUMENT",
   );
@@ -77,7 +80,32 @@ test("with passwords off, only admins use theirs, with a second factor", async (
   expect(await bob.refusal("login", as("bob"))).toBe("PERMISSION_DENIED passwords_off");
   expect(await bob.refusal("register", as("dee"))).toBe("REGISTRATION_CLOSED passwords_off");
   expect(await ann.refusal("login", as("ann"))).toBe("SECOND_FACTOR_REQUIRED");
-  await bob.call("linkProvider", { secret, url: "{}" });
+  await bob.call("linkProvider", { secret, password: "bob-password", url: "{}" });
+  const [signIn] = (await bob.call("listSessions")).sessions;
+  expect(signIn?.expiresAtMs).toBeLessThanOrEqual(world.clock.wallMs() + 86_400_000);
+});
+
+test("an admin never shares an account with whom it was made for", async () => {
+  const { ann, bob, cy, signOn } = await company();
+  await ann.call("setAccountRole", { username: "bob", role: 3 });
+  await bob.call("createAccount", { username: "dee", email: "dee@a.org", secret });
+  await bob.call("usePasswordLink", { secret, newPassword: secret });
+  expect(await signOn({ email: "dee@a.org" })).toBe("USERNAME_TAKEN");
+  await ann.call("createAccount", { username: "eve", secret: `${secret}2` });
+  await cy.room("board", 2, "eve");
+  for (const username of ["eve", "bob"])
+    expect(await bob.refusal("createPasswordLink", { username, secret })).toContain(
+      "PERMISSION_DENIED",
+    );
+});
+
+test("who turns out to be a guest at their first sign-in leaves the default rooms", async () => {
+  const { ann, enter } = await company();
+  await ann.call("setRoomRules", { roomId: await ann.room("hall", 1), isDefault: true });
+  await ann.call("createAccount", { username: "dee", email: "dee@a.org", secret });
+  await enter({ email: "dee@a.org", groups: [], guest: true });
+  expect((await ann.call("listPublicRooms")).rooms).toMatchObject([{ memberCount: 1 }]);
+  expect((await enter({ groups: [], guest: false })).account?.guest).toBe(true);
 });
 
 test("a terminal writes nothing until its code is confirmed, and lasts as long as who did", async () => {
@@ -100,4 +128,21 @@ test("a terminal writes nothing until its code is confirmed, and lasts as long a
   expect((await world.failure(world.start("signInDevice", { secret }))).reason).toBe(
     "UNAUTHENTICATED",
   );
+});
+
+test("deleting an account erases its address, identity and factor", async () => {
+  const { world, ann, bob } = await company();
+  const own = { username: "bob", password: "bob-password" };
+  await ann.call("setEmail", { ...own, email: "bob@a.org" });
+  await ann.call("mailLink", own);
+  await bob.call("linkProvider", { ...own, secret, url: "{}" });
+  await bob.call("addSecondFactor", { ...own, secret: FACTOR_SECRET, code: codeAt(world) });
+  const rows = () =>
+    ["mailboxes", "mails", "identities", "second_factors"].map(
+      (table) => world.log.db.prepare(`SELECT 1 FROM ${table}`).all().length,
+    );
+  expect(rows()).toEqual([1, 1, 1, 1]);
+  await ann.call("removeAccount", own);
+  expect(rows()).toEqual([0, 0, 0, 0]);
+  expect(JSON.stringify(await ann.call("listAudit"))).not.toContain("a.org");
 });

@@ -11,12 +11,14 @@ import {
   type LinkProviderCommand,
   ParleyError,
   type ProviderIdentity,
+  RoomRemovalReason,
 } from "@parley/protocol";
 import { NOBODY } from "../actor.ts";
 import type { AskedNode, Caller, Claims, ProviderPort } from "../asked-node.ts";
 import { accountDeactivated, checkAccountId, ensure, unlessRefused } from "../checks.ts";
 import { erasedWithAccount, type Feature } from "../feature.ts";
 import { everyField, internalCommand, internalRead, served, write } from "../operation.ts";
+import { isInUse } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
 import { ACCOUNTS, type AccountRow } from "../state/tables.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
@@ -31,7 +33,7 @@ import {
   PROVISIONS,
 } from "./identities.ts";
 import { checkEmail, MAILBOX_AT, saveEmail, validateEmail } from "./mail-store.ts";
-import { passOwnership } from "./membership.ts";
+import { exitRoom, passOwnership } from "./membership.ts";
 import { NO_LINK, orphanedRooms } from "./passwords.ts";
 import { changeRole, roleAct } from "./roles.ts";
 import {
@@ -41,6 +43,7 @@ import {
   handOverToken,
   newToken,
   openSignIn,
+  refuseOversizedPassword,
 } from "./sign-ins.ts";
 import { CACHED_USER_GROUPS } from "./user-group-store.ts";
 import { followClaims } from "./user-groups.ts";
@@ -150,12 +153,19 @@ const finishSignOn = write("finishSignOn", {
     checkTokenUnused(context, command);
     const existing = existingAccount(context, command);
     if (existing?.deactivated) throw accountDeactivated(existing);
+    const isFirst = existing === undefined || !isInUse(existing);
+    if (isFirst && command.needsGroups && !command.hasGroups) {
+      throw signOnFailed(
+        "The provider didn't send your groups, which decide your role. Ask an admin to check its groups claim.",
+      );
+    }
     const account = existing ?? newAccount(context, command);
     if (linkedTo(context, identity) !== account) {
       link(context, account, identity);
       const action = existing ? "provider.link" : "account.create";
       record(context, { action, actor: PROVIDER, accountId: account.id });
     }
+    if (isFirst && command.guest && !account.guest) leaveDefaultRooms(context, account);
     followRole(context, account, command);
     if (existing === undefined) context.tell("onAccountCreated", account);
     if (command.hasGroups) followClaims(context, account, command.groupIds);
@@ -210,11 +220,6 @@ function newAccount(context: ApplyContext, command: FinishSignOnCommand): Accoun
   const { state, db, revision: id, dateMs: createdAtMs } = context;
   const { identity, email, usernameKey, displayName } = command as Identified<typeof command>;
   if (state.instanceOwnerId === 0) throw signOnFailed("Set the team up first, with a password.");
-  if (command.needsGroups && !command.hasGroups) {
-    throw signOnFailed(
-      "The provider didn't send your groups, which decide your role. Ask an admin to check its groups claim.",
-    );
-  }
   // A second account would part somebody from their history, or undo their deactivation.
   const addressee = state.liveAccount(db.get(MAILBOX_AT, email)?.accountId ?? 0);
   const similar = addressee ?? state.usernameKeys.get(usernameKey);
@@ -239,20 +244,39 @@ function link(context: ApplyContext, account: AccountRow, identity: ProviderIden
   for (const room of orphaned) passOwnership(context, room);
 }
 
+/** The directory made the account before its role was known. */
+function leaveDefaultRooms(context: ApplyContext, account: AccountRow): void {
+  for (const room of context.state.defaultRooms()) {
+    const member = context.state.member(room.id, account.id);
+    if (member)
+      exitRoom(
+        context,
+        { room, member },
+        account,
+        RoomRemovalReason.ROOM_REMOVAL_REASON_LEFT,
+        account.id,
+      );
+  }
+}
+
+/** A guest stays one, since an admin may have meant it. */
 function followRole(
   context: ApplyContext,
   account: AccountRow,
   command: FinishSignOnCommand,
 ): void {
-  const guest = command.guest ?? (account.guest && !command.admin);
+  const guest = command.guest || (account.guest && !command.admin);
   const flags = { guest, admin: !guest && (command.admin ?? account.admin) };
   if (account.owner || !changeRole(context, account, flags)) return;
   record(context, { ...roleAct(account.id, flags), actor: PROVIDER });
 }
 
+/** It takes the password, or a stolen token would become a lasting way in. */
 const linkProvider = write("linkProvider", {
   since: STATE_VERSION_0_3_0,
   async serve(node, request, caller) {
+    refuseOversizedPassword(request.password);
+    await node.credentials.verifyOwn([request.password], caller);
     const { identity } = await claimsOf(node, request, caller);
     return node.write("linkProvider", { identity, requestId: request.requestId }, caller);
   },

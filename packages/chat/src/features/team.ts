@@ -61,8 +61,8 @@ const updateTeam = write("updateTeam", {
     detail: changed({
       name,
       logo: logo && (logo.length > 0 ? "new" : "none"),
-      // Its query may hold the meeting's password.
-      meetings: meetingUrl?.split("?")[0],
+      // All but the host may hold the meeting's password.
+      meetings: meetingUrl && /\/\/(?:[^/]*@)?([^/?#]*)/.exec(meetingUrl)?.[1],
       passwords: passwordsOff === undefined ? undefined : passwordsOff ? "off" : "on",
       "second factor": FACTOR_RULES[factorRule],
       "audit days": auditDays,

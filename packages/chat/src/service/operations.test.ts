@@ -255,7 +255,7 @@ async function runCompany(say: Ask, secret: string): Promise<void> {
   await say("ann", "setDigest", { enabled: false });
   await say("gil", "forgotPassword", { name: "bob" });
   await say("gil", "beginSignOn", { secret });
-  await say("ann", "linkProvider", { secret, url: "{}" });
+  await say("ann", "linkProvider", { secret, password: PASSWORD, url: "{}" });
   await say("gil", "finishSignOn", { secret, url: "{}" });
   await say("ann", "confirmDevice", await say("shell", "signInDevice", { secret }));
   await say("ann", "addSecondFactor", {

@@ -446,7 +446,7 @@ export const MESSAGES = {
   FinishSignOnRequest: { secret: "string", url: "string", device: "string", new_account: "bool", request_id: "string" },
   FinishSignOnResponse: { account: "Account", token: "string", token_expires_at_ms: "uint64", revision: "uint64" },
   FinishSignOnCommand: { identity: "ProviderIdentity", token_hash: "bytes", token_ttl_ms: "uint64", is_absolute: "bool", device: "string", provider_session: "string", username: "string", username_key: "string", display_name: "string", new_account: "bool", email: "string", admin: "bool", guest: "bool", has_groups: "bool", needs_groups: "bool", group_ids: "uint64[]" },
-  LinkProviderRequest: { secret: "string", url: "string", request_id: "string" },
+  LinkProviderRequest: { secret: "string", url: "string", request_id: "string", password: "string" },
   LinkProviderResponse: { revision: "uint64" },
   LinkProviderCommand: { identity: "ProviderIdentity" },
   ProviderIdentity: { issuer: "string", subject: "string", object_id: "string" },

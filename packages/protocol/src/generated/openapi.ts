@@ -3920,7 +3920,7 @@ export const OPENAPI: object = {
     "tags": [
      "Chat"
     ],
-    "description": "Takes the place of FinishSignOn, and connects the caller's account to who they are at the provider. Its own errors: SIGN_ON_FAILED.",
+    "description": "Takes the place of FinishSignOn, and connects the caller's account to who they are at the provider. Its own errors: SIGN_ON_FAILED, WRONG_CREDENTIALS.",
     "requestBody": {
      "content": {
       "application/json": {
@@ -11121,6 +11121,10 @@ export const OPENAPI: object = {
      },
      "request_id": {
       "type": "string"
+     },
+     "password": {
+      "type": "string",
+      "description": "The caller's."
      }
     }
    },

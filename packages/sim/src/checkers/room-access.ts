@@ -8,6 +8,8 @@ import { FirstApplied } from "./first-applied.ts";
 import { asOf, type Since } from "./timelines.ts";
 
 const PROPERTY = "room access";
+/** From this state version on, the instance's admins are admins of every public room. */
+const MODERATED_SINCE = 22;
 
 type Standing = "member" | "outside" | "banned";
 
@@ -39,6 +41,8 @@ export class RoomAccess implements Checker {
   readonly #rooms = new Map<number, Room>();
   /** Commands already applied. A retry changes nothing. */
   readonly #done = new Set<string>();
+  /** The instance's owner and admins. */
+  readonly #moderators = new Set<number>();
   readonly #first = new FirstApplied();
 
   constructor(report: Report, coverage: Coverage) {
@@ -47,8 +51,8 @@ export class RoomAccess implements Checker {
   }
 
   onApplied(_nodeId: number, batch: AppliedBatch, entries: readonly CommittedEntry[]): void {
-    for (const { command, applied } of this.#first.of(batch, entries)) {
-      if (applied.outcome.kind === "ok") this.#follow(command, applied);
+    for (const { command, applied, stateVersion } of this.#first.of(batch, entries)) {
+      if (applied.outcome.kind === "ok") this.#follow(command, applied, stateVersion);
     }
   }
 
@@ -92,17 +96,28 @@ export class RoomAccess implements Checker {
     this.#say(`${client} is told at ${revision} of room ${roomId} seq ${seq}, as ${standing}`);
   }
 
-  #follow({ op, accountId, requestId }: Command, { index, changes }: AppliedEntry): void {
+  #follow(
+    { op, accountId, requestId }: Command,
+    { index, changes }: AppliedEntry,
+    stateVersion: number,
+  ): void {
     const isInvited = op?.$case === "inviteMember";
     for (const change of changes) {
-      if (change.kind === "room") {
+      if (change.kind === "account") {
+        this.#moderators[change.owner || change.admin ? "add" : "delete"](change.accountId);
+      } else if (change.kind === "room") {
         const isPublic = change.visibility === RoomVisibility.ROOM_VISIBILITY_PUBLIC;
         const value = change.deleted ? "deleted" : isPublic ? "public" : "closed";
         this.#room(change.roomId).kinds.push({ revision: index, value });
       } else if (change.kind === "member") {
         const room = this.#room(change.roomId);
         if (room.standingAt(change.accountId, index) === "banned") {
-          const role = isInvited ? (room.roles.get(accountId) ?? 0) : 0;
+          const isModerated = stateVersion >= MODERATED_SINCE && room.kindAt(index) === "public";
+          const own =
+            isModerated && this.#moderators.has(accountId)
+              ? RoomRole.ROOM_ROLE_ADMIN
+              : room.roles.get(accountId);
+          const role = isInvited ? (own ?? 0) : 0;
           this.#letIn(change.accountId, change.roomId, index, role);
         }
         room.stands(change.accountId, index, "member");

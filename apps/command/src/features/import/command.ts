@@ -37,6 +37,7 @@ export const IMPORT_INPUTS = {
     `also import rows marked as ${MARKS.join(", ")}, or all`,
     marksIn,
   ),
+  addresses: flag("--addresses", "store the addresses, also of accounts that exist"),
   mail: flag("--mail", "store the addresses, and mail people their links"),
   renew: flag("--renew", "create new links for people who haven't set a password yet"),
   dryRun: flag("--dry-run", "preview the import without changing anything"),
@@ -45,9 +46,11 @@ export const IMPORT_INPUTS = {
 export const importCommand = unconnected({
   help: "create accounts from a CSV file, and print a link for each person",
   takes: IMPORT_INPUTS,
-  check({ mail, links }) {
-    if (mail && links === "invite")
-      throw new UsageError("--mail sends each person a link of their own. Leave out --links.");
+  check({ mail, addresses, links }) {
+    if ((mail || addresses) && links === "invite")
+      throw new UsageError(
+        "--mail and --addresses need an account for each person. Leave out --links.",
+      );
   },
   run: async (flags) => (await import("./people-import.ts")).importPeople(flags),
 });

@@ -121,7 +121,7 @@ function openOutput(
 async function* create(
   connected: Connected,
   file: PeopleFile,
-  { days, renew, mail }: ImportFlags,
+  { days, renew, mail, addresses }: ImportFlags,
 ): AsyncGenerator<Result> {
   if (mail) await checkSendsMail(connected);
   for (const person of file.people) {
@@ -135,7 +135,8 @@ async function* create(
     }
     const isPending = statusOf(reply) === "pending";
     const holder = reply.account?.displayName;
-    if (holder !== displayName && (displayName !== username || (renew && isPending))) {
+    const isDoubtful = holder !== displayName && (displayName !== username || (renew && isPending));
+    if (isDoubtful) {
       const message = `${username} exists as "${holder}". If ${displayName} is someone else, choose another username.`;
       // Only somebody who has signed in can have changed their name.
       if (isPending) {
@@ -144,7 +145,11 @@ async function* create(
       }
       file.skipped.push({ line, message });
     }
-    const isMailed = mail && reply.expiresAtMs > 0 && (await mailTo(connected, file, person));
+    const wantsMail = mail && reply.expiresAtMs > 0;
+    const isStored =
+      (wantsMail || (addresses && !isDoubtful)) && (await storeAddress(connected, file, person));
+    const isMailed = wantsMail && isStored;
+    if (isMailed) await connected.call("mailLink", { username });
     const link =
       reply.expiresAtMs > 0 && linkTo(connected, passwordPath(secret), reply.expiresAtMs);
     yield isMailed
@@ -153,8 +158,7 @@ async function* create(
   }
 }
 
-/** If that can't be done, the link is printed as usual. */
-async function mailTo(
+async function storeAddress(
   { call }: Connected,
   file: PeopleFile,
   { line, username, email }: Person,
@@ -164,10 +168,12 @@ async function mailTo(
     .catch(expected("EMAIL_TAKEN"))
     .catch(expected("INVALID_ARGUMENT"));
   if (saved instanceof ParleyError) {
-    file.problems.push({ line, message: `${saved.message} Send ${username} the link yourself.` });
+    file.problems.push({
+      line,
+      message: `${saved.message} The address of ${username} was not stored.`,
+    });
     return false;
   }
-  await call("mailLink", { username });
   return true;
 }
 

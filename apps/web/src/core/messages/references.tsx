@@ -1,12 +1,12 @@
 // Turns @names and #rooms in a message into links.
 import type { Message, Room } from "@parley/client/browser";
-import { NAMINGS_MAX, namingsIn } from "@parley/protocol/text";
+import { NAMINGS_MAX, namingsIn, whoIs } from "@parley/protocol/text";
 import type { Chat } from "../../chat/chat.ts";
 import { useChat, useHealth } from "../../ui/chat-context.ts";
 import { plainName } from "../../ui/format.ts";
 import { useLoaded, useStore } from "../../ui/hooks.ts";
 import type { Prose } from "../../ui/markdown/markdown.tsx";
-import { mentionAt, useMentioned } from "../../ui/markdown/mentioned.ts";
+import { mentionAt, useGroupNames, useMentioned } from "../../ui/markdown/mentioned.ts";
 import { linkTo } from "../../ui/route.ts";
 import { PersonLink } from "../people/author.tsx";
 import { publicRooms } from "../rooms/public-rooms.ts";
@@ -71,7 +71,9 @@ interface ReferenceProps {
 function Mention({ text, word, message }: ReferenceProps & { readonly word: string }) {
   const people = useMentioned(message);
   const mention = mentionAt(people, message, text, word);
-  if (mention === undefined || !(mention.person || message.mentionsRoom)) return text;
+  const isKnown = people.accountOf(message.mentions[0] ?? 0) !== undefined;
+  if (mention === undefined) return isKnown ? <GroupMention text={text} word={word} /> : text;
+  if (!(mention.person || message.mentionsRoom)) return text;
   const { person, length } = mention;
   return (
     <>
@@ -88,6 +90,18 @@ function Mention({ text, word, message }: ReferenceProps & { readonly word: stri
         <span className="mentioned">{text.slice(0, length)}</span>
       )}
       {text.slice(length)}
+    </>
+  );
+}
+
+function GroupMention({ text, word }: { readonly text: string; readonly word: string }) {
+  const names = useGroupNames();
+  const name = whoIs(word, (key) => names.find((one) => one === key))?.person;
+  if (name === undefined) return text;
+  return (
+    <>
+      <span className="mentioned">{text.slice(0, 1 + name.length)}</span>
+      {text.slice(1 + name.length)}
     </>
   );
 }

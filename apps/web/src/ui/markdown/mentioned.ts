@@ -1,8 +1,9 @@
 // Whom a message's @names stand for. Only those count whom the servers notified.
-import type { Account, Message, People } from "@parley/client/browser";
+import { type Account, LIMITS, type Message, type People } from "@parley/client/browser";
 import { beginsWithName, foldName, whoIs } from "@parley/protocol/text";
 import { useEffect, useSyncExternalStore } from "react";
 import { useChat } from "../chat-context.ts";
+import { useLoaded } from "../hooks.ts";
 
 type Mentioning = Pick<Message, "mentions">;
 
@@ -40,7 +41,27 @@ export function useMentioned({ mentions }: Mentioning): People {
   );
   // biome-ignore lint/correctness/useExhaustiveDependencies: a resync forgets the names
   useEffect(() => {
-    for (const id of mentions) void people.lookUp(id);
+    // Any further ones are the people of a group, whose names are not in the text.
+    for (const id of mentions.slice(0, LIMITS.mentionsMax)) void people.lookUp(id);
   }, [people, mentions, names]);
   return people;
+}
+
+const GROUPS_KEPT_MS = 60_000;
+let groups = { names: Promise.resolve<string[]>([]), untilMs: 0 };
+
+/** The user groups' folded names. All mentions share one read, and a guest gets none. */
+export function useGroupNames(): readonly string[] {
+  const { client } = useChat();
+  const { value = [] } = useLoaded(() => {
+    if (groups.untilMs < Date.now()) {
+      const names = client.call("listUserGroups").then(
+        (all) => all.groups.map(({ name }) => foldName(name)),
+        () => [],
+      );
+      groups = { names, untilMs: Date.now() + GROUPS_KEPT_MS };
+    }
+    return groups.names;
+  });
+  return value;
 }

@@ -3,6 +3,7 @@
 import type { ParleyClient, ParleyError } from "@parley/client/browser";
 import { useEffect, useState } from "react";
 import { type SavedSignIn, savedSignIn } from "../../../chat/local-storage.ts";
+import { PasswordField } from "../../../ui/form.tsx";
 import { useAction } from "../../../ui/hooks.ts";
 import type { Closable } from "../../../ui/modal.tsx";
 import { Alert, Button, PrimaryButton, QuietButton } from "../../../ui/parts.tsx";
@@ -31,12 +32,12 @@ export function SignOnPage({
     correct(parse(path));
     onClose();
   };
-  const finish = async (visitor: ParleyClient) => {
+  const finish = async (visitor: ParleyClient, password = "") => {
     const request = { secret: trip.secret, url: location.href };
     const actAs = visitor.useToken.bind(visitor);
     if (trip.isLink) {
       actAs(savedSignIn()?.token ?? "");
-      await visitor.call("linkProvider", request, PATIENCE);
+      await visitor.call("linkProvider", { ...request, password }, PATIENCE);
       toast({ text: t("signOn.linked") });
       return leave();
     }
@@ -53,9 +54,25 @@ export function SignOnPage({
     setNamesake(error.named);
   };
   // biome-ignore lint/correctness/useExhaustiveDependencies: the provider's code works once
-  useEffect(() => void (client && run(() => finish(client).catch(onRefusal))), [client]);
+  useEffect(
+    () => void (client && !trip.isLink && run(() => finish(client).catch(onRefusal))),
+    [client],
+  );
   const again = () =>
     client && run(() => goToProvider(client, { ...trip, newAccount: namesake !== "" }));
+  if (trip.isLink) {
+    return (
+      <VisitorForm
+        lead={t("signOn.confirm")}
+        onSubmit={(value) => client && run(() => finish(client, value("password")))}
+      >
+        <PasswordField label={t("signOn.password")} />
+        <Alert text={problem} />
+        <PrimaryButton type="submit" label={t("signOn.connect")} />
+        <QuietButton label={t("app.cancel")} onClick={() => leave()} />
+      </VisitorForm>
+    );
+  }
   if (namesake !== "") {
     return (
       <VisitorForm lead={t("signOn.namesake", { name: namesake })} onSubmit={() => leave()}>

@@ -38,9 +38,13 @@ export const { english, t } = catalogue({
   "signOn.linked": "Your account is connected.",
   "signOn.namesake": "There's already an account “{name}”. Is it yours?",
   "signOn.howToLink":
-    "If so, sign in with its password, and connect it under Security in your settings. Or ask the owner to give it your email address.",
+    "If so, sign in with its password, and connect it under Security in your settings. If you can't, ask the owner to give it your email address.",
   "signOn.mine": "Sign in with a password",
   "signOn.notMine": "Create a new account",
   "signOn.failed": "Couldn't sign you in.",
   "signOn.waiting": "Signing you in…",
+
+  "signOn.confirm": "Enter your Parley password to connect your account.",
+  "signOn.password": "Password",
+  "signOn.connect": "Connect",
 });

@@ -14,6 +14,8 @@ import { t } from "./texts.ts";
 
 const FILE_KEPT_MS = 60_000;
 
+const shown = (text: string) => text.trim() && plainName(text);
+
 export function Audit({ run }: TabProps) {
   const { client } = useChat();
   const list = useRows(async (asked) => {
@@ -30,7 +32,7 @@ export function Audit({ run }: TabProps) {
   };
   const actCell = ({ action, detail }: AuditEntry) => (
     <>
-      {action} <small>{plainName(detail)}</small>
+      {action} <small>{shown(detail)}</small>
     </>
   );
   return (
@@ -40,9 +42,9 @@ export function Audit({ run }: TabProps) {
       keyOf={({ id }) => id}
       columns={[
         [t("audit.when"), ({ atMs }) => shortMoment(atMs)],
-        [t("audit.who"), ({ actor }) => plainName(actor)],
+        [t("audit.who"), ({ actor }) => shown(actor)],
         [t("audit.what"), actCell],
-        [t("audit.whom"), ({ account, room }) => plainName(`${account} ${room && `#${room}`}`)],
+        [t("audit.whom"), ({ account, room }) => shown(`${account} ${room && `#${room}`}`)],
         [t("audit.where"), ({ remote }) => remote],
       ]}
     >

@@ -3,10 +3,11 @@
 import { useIsUpgraded } from "../../../releases/0.2.0.ts";
 import { useAdministers, useChat, useClient } from "../../../ui/chat-context.ts";
 import { fileSize, shortMoment } from "../../../ui/format.ts";
-import { useAction, useLoaded } from "../../../ui/hooks.ts";
-import { Alert, Outcome, Status } from "../../../ui/parts.tsx";
+import { type Run, useLoaded } from "../../../ui/hooks.ts";
+import { Alert, Status } from "../../../ui/parts.tsx";
 import { useRefresh } from "../../../ui/refresh.ts";
 import { Tabs } from "../../../ui/tabs.tsx";
+import { toast, toastProblem } from "../../../ui/toast.tsx";
 import { Audit } from "./audit.tsx";
 import { Groups } from "./groups.tsx";
 import { People } from "./people.tsx";
@@ -16,11 +17,22 @@ import { t } from "./texts.ts";
 
 const REFRESH_MS = 5_000;
 
+/** Tables are long, so outcomes are toasts. */
+const run: Run = async (work, done) => {
+  try {
+    await work();
+    if (done) toast({ text: done });
+    return true;
+  } catch (cause) {
+    toastProblem(cause);
+    return false;
+  }
+};
+
 export function Console() {
   const isAdmin = useAdministers();
   const isKnown = useClient(({ account }) => account !== undefined);
   const isUpgraded = useIsUpgraded();
-  const { run, status, problem } = useAction();
   const [overview, settings] = [t("console.overview"), t("console.settings")];
   return (
     <section className="view">
@@ -43,7 +55,6 @@ export function Console() {
         ) : (
           <Status className="empty" text={isKnown ? t("console.forAdmins") : t("app.loading")} />
         )}
-        <Outcome status={status} problem={problem} />
       </div>
     </section>
   );

@@ -126,7 +126,7 @@ export const { english, t } = catalogue({
   "options.open": "Open sign-ups",
   "options.passwordsQuestion": "Turn passwords off?",
   "options.passwordsText":
-    "People who haven't connected single sign-on can't sign in again until they do. Admins keep their password, and need a second factor.",
+    "Sign-ins by password end within a day. Whoever hasn't connected single sign-on by then needs the owner's help. Admins keep their password, and need a second factor.",
   "options.passwordsOff": "Turn off",
   "options.signIn": "Signing in",
   "options.tools": "Mail, storage and tools",

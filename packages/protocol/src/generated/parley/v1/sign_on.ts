@@ -77,6 +77,8 @@ export interface LinkProviderRequest {
   /** Where the provider has sent the browser, with the query. */
   url: string;
   requestId: string;
+  /** The caller's. */
+  password: string;
 }
 
 export interface LinkProviderResponse {
@@ -660,7 +662,7 @@ export const FinishSignOnCommand: MessageFns<FinishSignOnCommand> = {
 };
 
 function createBaseLinkProviderRequest(): LinkProviderRequest {
-  return { secret: "", url: "", requestId: "" };
+  return { secret: "", url: "", requestId: "", password: "" };
 }
 
 export const LinkProviderRequest: MessageFns<LinkProviderRequest> = {
@@ -673,6 +675,9 @@ export const LinkProviderRequest: MessageFns<LinkProviderRequest> = {
     }
     if (message.requestId !== "") {
       writer.uint32(26).string(message.requestId);
+    }
+    if (message.password !== "") {
+      writer.uint32(34).string(message.password);
     }
     return writer;
   },
@@ -712,6 +717,14 @@ export const LinkProviderRequest: MessageFns<LinkProviderRequest> = {
             }
 
             message.requestId = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.password = reader.string();
             continue;
           }
         }
