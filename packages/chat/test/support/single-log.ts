@@ -35,6 +35,7 @@ interface Waiting {
 
 export class SingleLog implements Replica {
   readonly accessCache = new AccessCache();
+  readonly db = new DatabaseSync(":memory:");
   readonly chatStore: ChatReads;
   appliedRevision = 0;
   /** Between a proposal and its being applied, and from there until the service is told. */
@@ -62,9 +63,8 @@ export class SingleLog implements Replica {
 
   constructor(clock: VirtualClock) {
     this.#clock = clock;
-    const db = new DatabaseSync(":memory:");
-    this.#machine = ChatMachine.open(db);
-    this.#reader = new ChatReader(db);
+    this.#machine = ChatMachine.open(this.db);
+    this.#reader = new ChatReader(this.db);
     this.chatStore = {
       read: (query) => this.#read(query),
       stateHash: async (atIndex) => this.#machine.stateHash(atIndex),
