@@ -1,4 +1,5 @@
-// An administrator's commands on three servers, with other people's provider, mail server and codes.
+// An administrator's commands on three servers, with other people's provider, mail server and
+// codes.
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";

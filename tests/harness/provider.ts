@@ -74,7 +74,7 @@ export class TestProvider {
       },
       features: { devInteractions: { enabled: false }, backchannelLogout: { enabled: true } },
       // By default it tells no server on loopback of a logout.
-      fetch: (url, options) => fetch(url, { ...options, dispatcher: undefined as never }),
+      fetch: (url, options) => fetch(url, { ...options, dispatcher: undefined } as object),
       findAccount: (_, sub) => ({
         accountId: sub,
         claims: () => ({

@@ -1,4 +1,5 @@
-// Who gets what at each HTTP route. The operations have their own matrix, in the chat's access.test.ts.
+// Who gets what at each HTTP route. The operations have their own matrix, in the chat's
+// access.test.ts.
 import { expect, onTestFinished, test } from "vitest";
 import { PASSWORD, startCompany } from "../../../tests/harness/company.ts";
 import { ROUTES } from "./routes.ts";

@@ -8,7 +8,7 @@ import { CHROMIUM, hasNoViolations } from "../chromium.ts";
 import { stage } from "../parallel.ts";
 import { OWNER, sdkPerson, sdkReturns } from "../sdk-person.ts";
 import { composer } from "../steps/composer.ts";
-import { confirming } from "../steps/shell.ts";
+import { confirming, openConsole } from "../steps/shell.ts";
 
 /** Bodies that real senders post, each with what a reader must see. */
 const PAYLOADS = outsideData("slack/payloads");

@@ -1,4 +1,5 @@
-// A new administrator's first hour, with a real provider: from an empty cluster to colleagues in it.
+// A new administrator's first hour, with a real provider: from an empty cluster to colleagues in
+// it.
 import { readFileSync } from "node:fs";
 import { TOTP } from "otpauth";
 import type { Page } from "playwright-core";

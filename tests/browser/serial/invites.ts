@@ -6,6 +6,8 @@ import {
   chooseOption,
   confirming,
   fillSignUp,
+  manage,
+  openConsole,
   openMembers,
   openRoomSettings,
 } from "../steps/shell.ts";

@@ -6,7 +6,13 @@ import { CHROMIUM, hasNoViolations, Person } from "../chromium.ts";
 import { haveOwner, OWNER, sdkPerson } from "../sdk-person.ts";
 import { composer, editor, say } from "../steps/composer.ts";
 import { bodies, delivered } from "../steps/messages.ts";
-import { chooseOption, openCluster, openFirstRoom, servingNode } from "../steps/shell.ts";
+import {
+  chooseOption,
+  openCluster,
+  openConsole,
+  openFirstRoom,
+  servingNode,
+} from "../steps/shell.ts";
 import { fromRowMenu } from "../steps/sidebar.ts";
 import { chooseLarge, saved, sendFiles } from "../with-files.ts";
 import { stage } from "./stage.ts";

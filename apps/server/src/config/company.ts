@@ -1,5 +1,5 @@
-// The settings for single sign-on and mail. They stand in the file, and not in the state, so that no
-// backup holds their secrets and no admin can point them at a server of their own.
+// The settings for single sign-on and mail. They stand in the file, and not in the state, so that
+// no backup holds their secrets and no admin can point them at a server of their own.
 import * as v from "valibot";
 import { isLoopback } from "./addresses.ts";
 import { list, section } from "./sections.ts";

@@ -160,7 +160,9 @@ export const GROUPS: Resources = {
     }));
     return { page: groups, total };
   },
-  /** A large change takes several commands. If it breaks off, the directory's retry does the rest. */
+  /**
+   * A large change takes several commands. If it breaks off, the directory's retry does the rest.
+   */
   async save(directory, id, edits) {
     const { node, caller, tokenHash } = directory;
     const [stored] = (await node.reads.ask(provisionedGroups, { ...byId(id), tokenHash }, caller))

@@ -79,7 +79,9 @@ export class Provider {
     return readClaims(this.#parts.config, said[0], said[1]);
   }
 
-  /** Whom a logout token is about. Rejects with SIGN_ON_FAILED unless the provider has signed it. */
+  /**
+   * Whom a logout token is about. Rejects with SIGN_ON_FAILED unless the provider has signed it.
+   */
   readLogout(token: string): Promise<{ issuer: string; subject: string; session: string }> {
     return this.#explained(async () => {
       const { issuer } = (await this.#client()).serverMetadata();

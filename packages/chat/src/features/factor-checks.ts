@@ -39,7 +39,9 @@ const DAY_MS = 24 * 60 * MINUTE_MS;
 const WRONG_CODES_MAX = 5;
 /** It outlasts a code, and doubles with each further wrong one, up to a day. */
 const FIRST_PAUSE_MS = 2 * MINUTE_MS;
-/** The periods by which a used code can be ahead of a fresh one, unless the clocks were set back. */
+/**
+ * The periods by which a used code can be ahead of a fresh one, unless the clocks were set back.
+ */
 const STEPS_APART_MAX = 20;
 
 export function recoveryHashesOf({ recoveryHashes }: FactorRow): string[] {

@@ -222,7 +222,8 @@ const usePasswordLink = write("usePasswordLink", {
     if (account === undefined || account.linkExpiresAtMs <= ageMs) {
       throw new ParleyError("PASSWORD_LINK_NOT_FOUND", "This link is invalid or has expired.");
     }
-    // An admin who holds the link or the address must not share the account with who holds the other.
+    // An admin who holds the link or the address must not share the account with who holds the
+    // other.
     const isFromAdmin = ![0, account.id].includes(account.linkMakerId);
     if (isFromAdmin) saveEmail(context, account, "", "confirmed");
     replacePassword(context, account, command.passwordHash, 0);

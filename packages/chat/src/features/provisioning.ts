@@ -1,5 +1,6 @@
 // People and user groups that a directory manages. The server speaks SCIM, and turns it into these
-// commands and reads. Each carries the hash of the directory's token, so a replaced one ends at once.
+// commands and reads. Each carries the hash of the directory's token, so a replaced one ends at
+// once.
 
 import {
   ParleyError,

@@ -1,4 +1,5 @@
-// A provider and a mail server for a world under a virtual clock. The server's tests have real ones.
+// A provider and a mail server for a world under a virtual clock. The server's tests have real
+// ones.
 import { TOTP } from "otpauth";
 import type { MailPort, ProviderPort } from "../../src/asked-node.ts";
 import { signOnFailed } from "../../src/features/sign-on.ts";

@@ -1,4 +1,5 @@
-// What the console's tabs share: a searchable table that loads page by page, and a form in a dialog.
+// What the console's tabs share: a searchable table that loads page by page, and a form in a
+// dialog.
 
 import { type PropsWithChildren, type ReactNode, useState } from "react";
 import { useChat } from "../../../ui/chat-context.ts";
@@ -106,7 +107,9 @@ export interface Asked {
   readonly submit: (value: (name: string) => string) => Promise<ReactNode>;
 }
 
-/** Returns a function that opens a form. `onDone` runs after each try, which may have half worked. */
+/**
+ * Returns a function that opens a form. `onDone` runs after each try, which may have half worked.
+ */
 export function useAsk(onDone: () => void): (asked: Asked) => void {
   const open = useOpenDialog();
   return (asked) =>
