@@ -73,8 +73,7 @@ const inRoom = rows([
 ]);
 // biome-ignore format: a table
 export const IN_ROOMS = [
-  //                           stranger banned  muted     member    admin   owner  blocked  guest
-  // moderator
+  //                           stranger banned  muted     member    admin   owner  blocked  guest   mod.
   inRoom("history",           "ok       banned  ok        ok        ok      ok     ok       ok      ok",       ({ roomId }) => ({ roomId })),
   inRoom("thread",            "ok       banned  ok        ok        ok      ok     ok       ok      ok",       ({ roomId }) => ({ roomId, threadRootSeq: 2 })),
   inRoom("findMessageAt",     "ok       banned  ok        ok        ok      ok     ok       ok      ok",       ({ roomId }) => ({ roomId })),
