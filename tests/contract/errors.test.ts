@@ -25,6 +25,7 @@ import {
   type Place,
 } from "../../packages/chat/test/support/permission-fixture.ts";
 import { plainHasher, seededRandom, World } from "../../packages/chat/test/support/server-world.ts";
+import { png } from "../../packages/chat/test/support/team.ts";
 import { isTransient } from "../../packages/client/src/retry.ts";
 import { camelCase, operationsOf, readContract } from "../../scripts/generate/contract.ts";
 
@@ -118,7 +119,9 @@ function requestsOf(name: OperationName, place: Place, me: string): object[] {
 /** Makes every limit on a count zero while `run` lasts. */
 async function withLimitsReached(run: () => Promise<unknown>): Promise<void> {
   const before = { ...LIMITS };
-  const counts = Object.keys(LIMITS).filter((name) => /Per(Account|Room|Message)Max$/.test(name));
+  const counts = Object.keys(LIMITS).filter((name) =>
+    /(Per(Account|Room|Message)|customEmoji)Max$/.test(name),
+  );
   Object.assign(LIMITS, Object.fromEntries(counts.map((name) => [name, 0])));
   await run().finally(() => Object.assign(LIMITS, before));
 }
@@ -298,6 +301,13 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
       await root("createBotToken", { botId, kind: 1, secret: SECRET + n });
     }
     await withLimitsReached(() => root("createBot", { name: "another" }));
+  },
+  async "emoji are somebody else's, or too many"() {
+    const { asRoot, root, ann } = await smallWorld();
+    const ship = { name: "ship", data: png(8) };
+    await withLimitsReached(() => root("addEmoji", ship));
+    await asRoot("addEmoji", ship);
+    await ann("addEmoji", ship);
     // A webhook's name ends with its id.
     await world.register(`ci-${world.log.lastIndex + 2}`);
     await root("createWebhook", { roomId, name: "CI", secret: SECRET });

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { newSecret, ParleyClient, passwordSecretIn } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { png } from "../../packages/chat/test/support/team.ts";
 import { MAILPIT } from "../../scripts/conda-programs.ts";
 import { PASSWORD } from "../harness/company.ts";
 import { Glewlwyd } from "../harness/glewlwyd.ts";
@@ -97,6 +98,19 @@ describe("a company's servers", { tags: "slow", timeout: 300_000 }, () => {
       { actor: "ann", detail: "gustav", remote: "127.0.0.1" },
     ]);
     expect(await run("audit room.rules --csv")).toContain(`"'=1+1"`);
+  });
+
+  test("retention asks before it deletes, and emoji come from files", async () => {
+    expect((await attempt("retention --days 30")).stderr).toMatch(/0 of the messages.*--yes/);
+    expect(await run("retention --days 30 --yes")).toContain("30 d");
+    expect(await run("retention general --hold on")).toContain("on hold");
+    expect(await run("retention --days 0")).toContain("for ever");
+    writeFileSync(join(three.dir, "Café.PNG"), png(8));
+    expect(await attempt("emoji add cluster.yaml Café.PNG")).toMatchObject({
+      code: 1,
+      stdout: expect.stringMatching(/Added :cafe:.*must be a PNG/s),
+    });
+    await run("emoji remove :cafe:");
   });
 
   test("somebody signs on through Glewlwyd, from one node to another", async ({ skip }) => {

@@ -16,6 +16,7 @@ export async function loadJobs(
   const { push, backup, statefulSet, appNetworks: networks, previewNetworks } = config;
   const jobs: (JobFactory | false | "" | undefined)[] = [
     !self.isWitness && (await import("@parley/node/later-job")).laterJob,
+    !self.isWitness && (await import("@parley/node/retention-job")).retentionJob,
     !self.isWitness && (await import("./slack/job.ts")).appsJob({ networks, origin }),
     !self.isWitness && (await import("./link-previews/job.ts")).linkPreviewsJob(previewNetworks),
     push && !self.isWitness && (await import("./push/job.ts")).webPushJob(push),

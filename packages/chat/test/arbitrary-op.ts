@@ -408,6 +408,15 @@ function companyOps(): fc.Arbitrary<Op>[] {
       factorRule: maybe(fc.nat(4)),
       requestId,
     }),
+    op1("setRetention", {
+      roomId: fc.oneof(fc.constant(0), roomId),
+      keepMs: maybe(fc.constantFrom(0, 5_000)),
+      hold: choice,
+      requestId,
+    }),
+    op1("expireMessages", { roomId }),
+    op1("addEmoji", { name: text("ship", "!"), data: token, mediaType: text("image/png") }),
+    op1("removeEmoji", { name: text("ship"), requestId }),
     op1("setRoomRules", {
       roomId,
       archived: choice,

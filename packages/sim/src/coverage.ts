@@ -11,6 +11,7 @@ export const COVERAGE = [
   "duplicates-submitted",
   "ids-reused-refused",
   "codes-spent",
+  "messages-expired",
   "admin-acts",
   "logins",
   "logins-refused",

@@ -115,6 +115,41 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
     await ada.goBack();
   });
 
+  test("a custom emoji shows in messages and reactions", SLOW, async () => {
+    await openTab(boss, "Emoji");
+    await boss
+      .getByLabel("Add pictures")
+      .setInputFiles({ name: "Ship It.svg", mimeType: "image/svg+xml", buffer: Buffer.from(LOGO) });
+    await boss.getByRole("img", { name: ":ship_it:" }).waitFor();
+    await shot(boss, "emoji1");
+    await say(ada, "At 10:30:45 :ship_it: :unknown:");
+    const pictures = ada.getByRole("log").getByRole("img", { name: ":ship_it:" });
+    await pictures.hover();
+    await ada
+      .getByRole("button", { name: /^Add.* reaction/ })
+      .last()
+      .click();
+    await ada.getByRole("gridcell", { name: "ship_it" }).waitFor();
+    await shot(ada, "emoji2");
+    await ada.getByRole("gridcell", { name: "ship_it" }).click();
+    await ada.getByRole("button", { name: ":ship_it:, 1" }).getByRole("img").waitFor();
+  });
+
+  test("retention says what would go, and then it leaves the page", SLOW, async ({ expect }) => {
+    await openTab(boss, "Settings");
+    await press(boss, "Retention");
+    await fill(boss, "Days to keep messages", "0.0001");
+    await press(boss, "Save");
+    await boss.getByText(/deleted now/).waitFor();
+    await shot(boss, "retention");
+    await press(boss, "Delete old messages");
+    await expect.poll(() => ada.getByText("Hello from the provider").count()).toBe(0);
+    await press(boss, "Retention");
+    await fill(boss, "Days to keep messages", "");
+    await press(boss, "Save");
+    await shot(ada, "expired");
+  });
+
   test("the console manages people, groups, rooms and calls", SLOW, async ({ expect }) => {
     await openTab(boss, "People");
     await press(boss, "Invite someone");

@@ -24,6 +24,7 @@ export const FEATURES: Catalog<Feature> = {
     ["forward", () => import("./forwarding.ts")],
     ["edit delete", () => import("./editing.ts")],
     ["react", () => import("./reactions.ts")],
+    ["emoji", () => import("./emoji.ts")],
     ["click", () => import("./buttons.ts")],
   ],
   "Read and find messages": [
@@ -51,6 +52,7 @@ export const FEATURES: Catalog<Feature> = {
     ["groups", () => import("./groups.ts")],
     ["audit", () => import("./audit.ts")],
     ["team overview scim test-mail", () => import("./team.ts")],
+    ["retention", () => import("./retention.ts")],
     ["registration", () => import("./registration.ts")],
     ["link-previews", () => import("./link-previews.ts")],
     ["file-quota", () => import("./file-quota.ts")],

@@ -1,8 +1,11 @@
-import type { ComponentProps, PropsWithChildren } from "react";
+import type { ComponentProps, PropsWithChildren, ReactNode } from "react";
 import { t } from "../text/texts.ts";
 import { Icon, type IconName } from "./icon.tsx";
 
-type ButtonProps = ComponentProps<"button"> & { readonly label: string; readonly icon?: IconName };
+type ButtonProps = ComponentProps<"button"> & {
+  readonly label: ReactNode;
+  readonly icon?: IconName;
+};
 
 export function Button({ label, icon, ...rest }: ButtonProps) {
   return (

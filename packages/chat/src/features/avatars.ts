@@ -22,6 +22,8 @@ export const AVATARS = new Table("avatars", {
   columns: { accountId: rowId, version: int, mediaType: text, data: blob },
 });
 
+type Formats = Readonly<Record<string, typeof PNG>>;
+
 /** SVG is left out because it can run scripts. */
 const FORMATS = { "image/png": PNG, "image/jpeg": JPG, "image/webp": WEBP };
 const NO_PICTURE = "A picture must be a PNG, JPEG or WebP file.";
@@ -82,10 +84,10 @@ export function checkBytes({ length }: Uint8Array): void {
 }
 
 /** Throws unless the header describes a small picture. The pixels are never decoded here. */
-export function mediaTypeOf(data: Uint8Array): string {
+export function mediaTypeOf(data: Uint8Array, more: Formats = {}): string {
   if (data.length === 0) return "";
   checkBytes(data);
-  const header = headerOf(data);
+  const header = headerOf(data, { ...FORMATS, ...more });
   if (!header?.sides.every((side) => side > 0)) throw invalid(NO_PICTURE, "avatar");
   const { avatarSidePixelsMax: max } = LIMITS;
   if (header.sides.some((side) => side > max))
@@ -93,11 +95,14 @@ export function mediaTypeOf(data: Uint8Array): string {
   return header.mediaType;
 }
 
-function headerOf(bytes: Uint8Array): { mediaType: string; sides: number[] } | undefined {
+function headerOf(
+  bytes: Uint8Array,
+  formats: Formats,
+): { mediaType: string; sides: number[] } | undefined {
   // The library reads past the end of a view into its buffer, so it gets a copy.
   const data = new Uint8Array(bytes);
   try {
-    for (const [mediaType, format] of Object.entries(FORMATS)) {
+    for (const [mediaType, format] of Object.entries(formats)) {
       if (!format.validate(data)) continue;
       const { width, height } = format.calculate(data);
       return { mediaType, sides: [width, height, ...(format === JPG ? frameSides(data) : [])] };

@@ -5,6 +5,7 @@ import { scalar } from "../sql/database.ts";
 import { readableRoom } from "../state/access.ts";
 import type { Rows } from "../state/context.ts";
 import type { RoomRow } from "../state/tables.ts";
+import { skippedUpTo } from "./retention-store.ts";
 
 const AT_SEQ = "FROM messages WHERE room_id = ? AND seq = ?";
 const SENT_AT = scalar(`SELECT sent_at_ms ${AT_SEQ}`);
@@ -16,7 +17,7 @@ const findMessageAt = read("findMessageAt", {
     const shown = (seq: number) => shownUpTo(context, roomId, seq);
     const first = (isReached: (seq: number) => boolean) =>
       firstAmong(floor + 1, room.lastSeq + 1, isReached);
-    const since = firstSince(context, room, floor, atMs);
+    const since = firstSince(context, room, Math.max(floor, skippedUpTo(context, roomId)), atMs);
     const wanted = Math.min(shown(since - 1) + 1, shown(room.lastSeq));
     return { seq: wanted > shown(floor) ? first((seq) => shown(seq) >= wanted) : 0 };
   },

@@ -15,6 +15,7 @@ import { DIGESTS_FEATURE } from "./digests.ts";
 import { DIRECT_FEATURE } from "./direct.ts";
 import { EDITING_FEATURE } from "./editing.ts";
 import { EMAIL_FEATURE } from "./email.ts";
+import { EMOJI_FEATURE } from "./emoji.ts";
 import { FILES_FEATURE } from "./files.ts";
 import { INTERACTIONS_FEATURE } from "./interactions.ts";
 import { INVITES_FEATURE } from "./invites.ts";
@@ -41,6 +42,7 @@ import { PUSH_FEATURE } from "./push.ts";
 import { PUSH_DUE_FEATURE } from "./push-due.ts";
 import { REACTIONS_FEATURE } from "./reactions.ts";
 import { REGISTRATION_FEATURE } from "./registration.ts";
+import { RETENTION_FEATURE } from "./retention.ts";
 import { ROLES_FEATURE } from "./roles.ts";
 import { ROOM_EVENTS_FEATURE } from "./room-events.ts";
 import { ROOM_RULES_FEATURE } from "./room-rules.ts";
@@ -121,4 +123,6 @@ export const FEATURES: readonly Feature[] = [
   MAIL_QUEUE_FEATURE,
   DIGESTS_FEATURE,
   PROVISIONING_FEATURE,
+  RETENTION_FEATURE,
+  EMOJI_FEATURE,
 ];

@@ -41,6 +41,7 @@ import { addMentions, correctCounts, type Mentions, mentionsOf, NO_MENTIONS } fr
 import { missedMessages } from "./missed-messages.ts";
 import { noteQuote } from "./notices.ts";
 import { tellQuoted } from "./quoted.ts";
+import { skippedUpTo } from "./retention-store.ts";
 import { addReply, liveRoot } from "./threads.ts";
 import { repliesUpTo } from "./unread-counts.ts";
 
@@ -220,7 +221,8 @@ const history = read("history", {
   answer(context, account, request) {
     const limit = pageSize(request.limit, LIMITS.historyPageDefault, LIMITS.historyPageMax);
     const { room, floor } = readableRoom(context, request.roomId, account);
-    const range = [Math.max(request.afterSeq, floor), request.beforeSeq || Number.MAX_SAFE_INTEGER];
+    const afterSeq = request.afterSeq || skippedUpTo(context, room.id);
+    const range = [Math.max(afterSeq, floor), request.beforeSeq || Number.MAX_SAFE_INTEGER];
     const found =
       request.afterSeq === 0 && !request.fromStart
         ? context.db.all(DESCENDING, room.id, ...range, limit).reverse()

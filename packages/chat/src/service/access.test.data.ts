@@ -8,6 +8,7 @@ import {
 } from "@parley/protocol";
 import { FACTOR_SECRET } from "../../test/support/company.ts";
 import { FILE, type Place } from "../../test/support/permission-fixture.ts";
+import { png } from "../../test/support/team.ts";
 
 const { ROOM_VISIBILITY_PUBLIC: PUBLIC, ROOM_VISIBILITY_PRIVATE: PRIVATE } = RoomVisibility;
 const { ROOM_ROLE_ADMIN: ADMIN } = RoomRole;
@@ -73,7 +74,8 @@ const inRoom = rows([
 ]);
 // biome-ignore format: a table
 export const IN_ROOMS = [
-  //                           stranger banned  muted     member    admin   owner  blocked  guest   mod.
+  //                           stranger banned  muted     member    admin   owner  blocked  guest
+  // mod.
   inRoom("history",           "ok       banned  ok        ok        ok      ok     ok       ok      ok",       ({ roomId }) => ({ roomId })),
   inRoom("thread",            "ok       banned  ok        ok        ok      ok     ok       ok      ok",       ({ roomId }) => ({ roomId, threadRootSeq: 2 })),
   inRoom("findMessageAt",     "ok       banned  ok        ok        ok      ok     ok       ok      ok",       ({ roomId }) => ({ roomId })),
@@ -215,6 +217,13 @@ export const ELSEWHERE = [
   elsewhere("listPublicRooms",    "denied   denied   ok       ok",      () => ({})),
   elsewhere("getOverview",        "denied   denied   ok       ok",      () => ({})),
   elsewhere("getOwnPerson",       "ok       ok       ok       ok",      () => ({})),
+  elsewhere("setRetention",       "denied   denied   ok       ok",      () => ({ keepMs: 86_400_000 })),
+  elsewhere("previewRetention",   "denied   denied   ok       ok",      () => ({ keepMs: 86_400_000 })),
+  elsewhere("getRetention",       "ok       ok       ok       ok",      () => ({})),
+  elsewhere("addEmoji",           "denied   ok       ok       ok",      () => ({ name: "ship", data: png(8) })),
+  elsewhere("removeEmoji",        "denied   ok       ok       ok",      () => ({ name: "ship" })),
+  elsewhere("listEmoji",          "ok       ok       ok       ok",      () => ({})),
+  elsewhere("getEmoji",           "ok       ok       ok       ok",      () => ({ name: "ship" })),
   elsewhere("getTeam",            "ok       ok       ok       ok",      () => ({})),
   elsewhere("updateTeam",         "denied   denied   ok       ok",      () => ({ name: "Acme" })),
   elsewhere("updateTeam",         "denied   denied   denied   ok",      () => ({ auditDays: 30 }), "change how long the audit log is kept"),

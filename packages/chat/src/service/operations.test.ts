@@ -227,6 +227,11 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
 }
 
 async function runCompany(say: Ask, secret: string): Promise<void> {
+  for (const name of ["previewRetention", "setRetention", "getRetention"] as const)
+    await say("ann", name, {});
+  await say("ann", "addEmoji", { name: "ship", data: png(8) });
+  for (const name of ["listEmoji", "getEmoji", "removeEmoji"] as const)
+    await say("ann", name, { name: "ship" });
   await say("ann", "updateTeam", { name: "Acme" });
   await say("ann", "setAccountRole", { username: "bob", role: 3 });
   await say("bob", "renameAccount", { username: "fay", displayName: "Fay" });

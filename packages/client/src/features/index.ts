@@ -21,6 +21,7 @@ export {
   listBots,
   webhookPath,
 } from "./bots.ts";
+export { emojiNameOf } from "./emoji.ts";
 export { LaterList } from "./later.ts";
 export { ownTimeZone, timeIn } from "./local-time.ts";
 export { bannedFrom, mayNotWrite } from "./moderation.ts";
@@ -37,6 +38,7 @@ export { People } from "./people.ts";
 export { type Presence, Presences } from "./presence.ts";
 export { type QuoteSource, Quotes } from "./quotes.ts";
 export { type Reader, RoomReaders } from "./read-receipts.ts";
+export { expiringAfter } from "./retention.ts";
 export { RoomEvents } from "./room-events.ts";
 export { SavedMessages } from "./saved.ts";
 export { fileNamesOf, type SnippetPart, snippetOf } from "./search.ts";

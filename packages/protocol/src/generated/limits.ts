@@ -57,6 +57,8 @@ export const LIMITS = {
   groupMembersMax: 10,
   /** The groups of one account. Nobody can leave a group, so groups must not use up its rooms. */
   groupsPerAccountMax: 500,
+  /** The team's own emoji. */
+  customEmojiMax: 2000,
   /** A file. */
   fileBytesMax: 8388608,
   /** The data of one Upload. */
@@ -173,6 +175,10 @@ export const LIMITS = {
   reactionsPerMessageMax: 2000,
   /** The accounts that a message names for each emoji. The others are only counted. */
   reactionAccountsShownMax: 50,
+  /** The shortest time that messages can be kept for. */
+  keepMsMin: 5000,
+  /** The longest. */
+  keepMsMax: 3153600000000,
   /** The sequence numbers that one ListRoomEvents covers. */
   roomEventSeqsMax: 200,
   /** The people whom one room event names. */

@@ -1299,6 +1299,138 @@ export const OPENAPI: object = {
     }
    }
   },
+  "/v1/Chat/AddEmoji": {
+   "post": {
+    "operationId": "AddEmoji",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Adds an emoji. Whoever may remove one of that name replaces it. Its own errors: PERMISSION_DENIED, LIMIT_REACHED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/AddEmojiRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/AddEmojiResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/RemoveEmoji": {
+   "post": {
+    "operationId": "RemoveEmoji",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Removes an emoji, for who added it and for admins. Messages then show its name. Its own errors: PERMISSION_DENIED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/RemoveEmojiRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/RemoveEmojiResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/ListEmoji": {
+   "post": {
+    "operationId": "ListEmoji",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Lists all names.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/ListEmojiRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/ListEmojiResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/GetEmoji": {
+   "post": {
+    "operationId": "GetEmoji",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Reads an emoji's picture.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/GetEmojiRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/GetEmojiResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
   "/v1/Chat/Upload": {
    "post": {
     "operationId": "Upload",
@@ -3240,6 +3372,105 @@ export const OPENAPI: object = {
        "application/json": {
         "schema": {
          "$ref": "#/components/schemas/SetRegistrationResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/SetRetention": {
+   "post": {
+    "operationId": "SetRetention",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Sets how long messages are kept in a room, or in all rooms without a time of their own. Older ones are then deleted for good, a few at a time. Ask PreviewRetention first. Its own errors: PERMISSION_DENIED, ROOM_NOT_FOUND.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/SetRetentionRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/SetRetentionResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/GetRetention": {
+   "post": {
+    "operationId": "GetRetention",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Says how long messages are kept. Its own errors: ROOM_NOT_FOUND.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/GetRetentionRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/GetRetentionResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/PreviewRetention": {
+   "post": {
+    "operationId": "PreviewRetention",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Counts what would expire now after the same SetRetention. Add up all pages. Its own errors: PERMISSION_DENIED, ROOM_NOT_FOUND.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/PreviewRetentionRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/PreviewRetentionResponse"
         }
        }
       }
@@ -7492,6 +7723,132 @@ export const OPENAPI: object = {
      }
     }
    },
+   "AddEmojiRequest": {
+    "type": "object",
+    "description": "Adds an emoji. Whoever may remove one of that name replaces it.",
+    "properties": {
+     "name": {
+      "type": "string",
+      "description": "1–30 of a–z, digits, `_`, `+` and `-`."
+     },
+     "data": {
+      "type": "string",
+      "contentEncoding": "base64",
+      "description": "A PNG, JPEG, WebP or GIF within the limits of a profile picture."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "AddEmojiResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "RemoveEmojiRequest": {
+    "type": "object",
+    "description": "Removes an emoji, for who added it and for admins. Messages then show its name.",
+    "properties": {
+     "name": {
+      "type": "string"
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "RemoveEmojiResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ListEmojiRequest": {
+    "type": "object",
+    "description": "Lists all names.",
+    "properties": {
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ListEmojiResponse": {
+    "type": "object",
+    "properties": {
+     "names": {
+      "type": "array",
+      "items": {
+       "type": "string"
+      },
+      "description": "In order."
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "GetEmojiRequest": {
+    "type": "object",
+    "description": "Reads an emoji's picture.",
+    "properties": {
+     "name": {
+      "type": "string"
+     },
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "GetEmojiResponse": {
+    "type": "object",
+    "properties": {
+     "data": {
+      "type": "string",
+      "contentEncoding": "base64",
+      "description": "Empty if there is none of that name."
+     },
+     "media_type": {
+      "type": "string"
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
    "UploadRequest": {
     "type": "object",
     "description": "Uploads the next chunk of a file, which stays private until a Send attaches it. Idempotent: to resume, repeat the last chunk and continue from `received`. Unsent files expire after a day. Fails with LIMIT_REACHED at 256 MiB or 20 unsent files per account, or at the instance's quota (SetFileQuota).",
@@ -10019,6 +10376,149 @@ export const OPENAPI: object = {
       "$ref": "#/components/schemas/RegistrationMode"
      },
      "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "SetRetentionRequest": {
+    "type": "object",
+    "description": "Sets how long messages are kept in a room, or in all rooms without a time of their own. Older ones are then deleted for good, a few at a time. Ask PreviewRetention first.",
+    "properties": {
+     "room_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "A public room or one of the caller's; 0 = the instance."
+     },
+     "keep_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "0 = as the instance does, or for ever. Absent = unchanged."
+     },
+     "hold": {
+      "type": "boolean",
+      "description": "Nothing expires in this room. Absent = unchanged."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "SetRetentionResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "GetRetentionRequest": {
+    "type": "object",
+    "description": "Says how long messages are kept.",
+    "properties": {
+     "room_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "0 = the instance."
+     },
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "GetRetentionResponse": {
+    "type": "object",
+    "properties": {
+     "keep_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "What holds there; 0 = for ever."
+     },
+     "own_keep_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "What was set for it."
+     },
+     "hold": {
+      "type": "boolean"
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "PreviewRetentionRequest": {
+    "type": "object",
+    "description": "Counts what would expire now after the same SetRetention. Add up all pages.",
+    "properties": {
+     "room_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "keep_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "hold": {
+      "type": "boolean"
+     },
+     "page_token": {
+      "type": "string"
+     },
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "PreviewRetentionResponse": {
+    "type": "object",
+    "properties": {
+     "messages": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "file_bytes": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "next_page_token": {
+      "type": "string"
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
       "type": "integer",
       "minimum": 0,
       "maximum": 9007199254740991

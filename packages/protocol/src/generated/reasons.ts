@@ -181,6 +181,8 @@ export const SUBJECTS = [
   "groups",
   /** The other account of a direct room was deleted. */
   "peer",
+  /** The team's own emoji. `limit` is their number. */
+  "custom_emoji",
   /** A username. `limit` is in bytes. */
   "username",
   /** The name of a room, a person, a device or a file, or a topic. `limit` is in bytes. */

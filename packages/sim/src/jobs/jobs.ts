@@ -1,19 +1,22 @@
-// The background jobs of a world. Every server runs the real runner with four jobs: the real ones
-// for pushes and for later, a relay that uses the replicated cursor, and a scheduled chore.
+// The background jobs of a world. Every server runs the real runner with the real jobs for pushes,
+// retention and later, a relay that uses the replicated cursor, and a scheduled chore.
 // A bot's app moves between the servers.
 import type { LeaderJob } from "@parley/jobs/job";
 import type { ChatJobHost, JobFactory } from "@parley/node/job-host";
 import { laterJob } from "@parley/node/later-job";
 import { type PushServices, pushJob } from "@parley/node/push-job";
+import { retentionJob } from "@parley/node/retention-job";
 import type { Audience } from "../audience.ts";
 import { APP_AT_LEAST_ONCE, AppEvents } from "../checkers/app-events.ts";
 import { Company } from "../checkers/company.ts";
 import { AT_LEAST_ONCE } from "../checkers/deliveries.ts";
+import { Expiry } from "../checkers/expiry.ts";
 import { LATER_ONCE, Later } from "../checkers/later.ts";
 import { Pushes } from "../checkers/pushes.ts";
 import { ONCE_A_PERIOD } from "../checkers/schedule.ts";
 import type { Coverage } from "../coverage.ts";
 import type { Report } from "../observer.ts";
+import { actAsArchivist } from "../workload/archivist.ts";
 import { BotKeeper } from "../workload/bot-keeper.ts";
 import { actAsDeputy } from "../workload/deputy.ts";
 import { Planner } from "../workload/planner.ts";
@@ -62,6 +65,7 @@ export interface JobsParts {
 export class Jobs {
   readonly #pushes: Pushes;
   readonly #later: Later;
+  readonly #expiry: Expiry;
   /** Of the last process on each server. */
   readonly #hosts = new Map<string, ChatJobHost>();
   readonly #parts: JobsParts;
@@ -80,6 +84,7 @@ export class Jobs {
     this.#relay = new Relay(this.#receivers, report, coverage);
     this.#chore = new Chore(random.branch("chore"), report, coverage);
     this.#later = new Later(report, coverage);
+    this.#expiry = new Expiry(report, coverage);
     this.#appEvents = new AppEvents(report, coverage);
     this.#app = new App(random.branch("app"), this.#appEvents);
     audience.add(
@@ -87,6 +92,7 @@ export class Jobs {
       this.#relay,
       this.#later,
       this.#appEvents,
+      this.#expiry,
       new Company(report, coverage),
     );
   }
@@ -96,6 +102,7 @@ export class Jobs {
     return [
       (host) => this.#pushOn(name, host),
       laterJob,
+      retentionJob,
       (host) => this.#relay.jobOn(name, host),
       (host) => {
         this.#hosts.set(name, host);
@@ -136,6 +143,8 @@ export class Jobs {
       gapUsMean: gapUsMean / PLANS_PER_VISIT,
       random: random.branch("deputy"),
     };
+    const archivist = { ...deputy, random: random.branch("archivist") };
+    visitor.process.deliver(() => void actAsArchivist(archivist));
     visitor.process.deliver(() => void actAsDeputy({ ...deputy, dateMs: () => this.#dateMs() }));
   }
 
@@ -169,6 +178,11 @@ export class Jobs {
       report({ property: AT_LEAST_ONCE, detail: `${someOpen()} is never done` });
     }
     await this.#finishApp();
+    if (!(await this.#within(PLANS_US_MAX, () => this.#expiry.someWaiting === undefined)))
+      report({
+        property: this.#expiry.property,
+        detail: `room ${this.#expiry.someWaiting} never expires`,
+      });
     const isJudged = () => {
       const hasRecovered = scheduler.nowUs - this.#calmSinceUs > CHORE_RECOVERY_MS * 1_000;
       if (hasRecovered) checker.sample(this.#datesMs());

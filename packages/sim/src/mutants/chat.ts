@@ -180,6 +180,19 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     seedsMax: 4,
   },
   {
+    name: "hold-ignored",
+    what: "messages expire in a room on hold",
+    edits: [
+      {
+        file: "packages/chat/src/features/retention-store.ts",
+        search: "own.hold ? 0 :",
+        replacement: "",
+      },
+    ],
+    caughtBy: ["retention"],
+    seedsMax: 16,
+  },
+  {
     name: "code-works-again",
     what: "a second factor's code is not marked as used",
     edits: [

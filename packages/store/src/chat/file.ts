@@ -29,6 +29,11 @@ const CHECKPOINT_FRAMES = 1_000;
 const WAL_FRAMES_MAX = 16_000;
 /** A WAL that has grown behind a long read is cut back to this when it restarts. */
 const WAL_BYTES_KEPT = 64 * 1024 * 1024;
+/** Further free pages go back to the disk, some with each commit. */
+const FREE_PAGES_KEPT = 2_048;
+const PAGES_PER_SHRINK = 512;
+const SPARE_PAGES =
+  "SELECT freelist_count * (auto_vacuum > 0) AS spare FROM pragma_freelist_count, pragma_auto_vacuum";
 const BUSY_TIMEOUT_MS = 1_000;
 
 export class ChatFile {
@@ -41,6 +46,7 @@ export class ChatFile {
   walFrames = 0;
   /** Everything up to here is in the main file and synced. */
   durableApplied = 0;
+  private isShrinking = false;
   private readonly db: DatabaseSync;
 
   /** Opens or creates the file. Throws {@link ChatFileDamage} if it must be rebuilt. */
@@ -50,6 +56,7 @@ export class ChatFile {
     const needsCheck = existed && !skipsCheck;
     this.db = new DatabaseSync(path, { timeout: BUSY_TIMEOUT_MS });
     try {
+      if (!existed) this.db.exec("PRAGMA auto_vacuum = INCREMENTAL");
       this.db.exec(`
         PRAGMA journal_mode = WAL;
         PRAGMA synchronous = NORMAL;
@@ -78,6 +85,7 @@ export class ChatFile {
 
   /** Commits, and sets {@link walFrames}. */
   commit(): void {
+    if (this.isShrinking) this.shrink();
     const { log, checkpointed } = this.walCheckpoint("NOOP");
     if (this.walFrames > 0 || log - checkpointed >= CHECKPOINT_FRAMES) this.walFrames = log;
   }
@@ -85,6 +93,7 @@ export class ChatFile {
   /** Moves the WAL into the main file, and returns {@link durableApplied}. */
   checkpoint(): number {
     this.walFrames = 0;
+    this.isShrinking = this.hasSparePages();
     const { log } = this.moveWal("PASSIVE");
     if (log > WAL_FRAMES_MAX && this.longReads === 0) this.moveWal("TRUNCATE");
     return this.durableApplied;
@@ -102,6 +111,18 @@ export class ChatFile {
 
   close(): void {
     this.db.close();
+  }
+
+  /** A file from before 0.3.0 can only reuse its free pages. */
+  private hasSparePages(): boolean {
+    const { spare } = this.db.prepare(SPARE_PAGES).get() as { spare: number };
+    return spare > FREE_PAGES_KEPT;
+  }
+
+  /** The next checkpoint cuts the file. */
+  private shrink(): void {
+    this.db.exec(`PRAGMA incremental_vacuum(${PAGES_PER_SHRINK})`);
+    this.isShrinking = this.hasSparePages();
   }
 
   /** Only a complete checkpoint advances `durableApplied`, which compaction relies on (P1). */

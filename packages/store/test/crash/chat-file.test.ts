@@ -498,3 +498,20 @@ describe("a process that is killed while it applies", () => {
     }
   });
 });
+
+test("free pages go back to the disk, a few with each commit", () => {
+  const path = join(directory.path, "shrinking.db");
+  openFile(path).close();
+  const db = new DatabaseSync(path);
+  db.exec("CREATE TABLE large AS SELECT zeroblob(20e6); DROP TABLE large");
+  db.close();
+  const file = openFile(path);
+  closing.push(() => file.close());
+  const megabytes = Array.from({ length: 8 }, () => {
+    file.commit();
+    file.checkpoint();
+    return statSync(path).size / 1e6;
+  });
+  expect(megabytes[0]).toBeGreaterThan(17);
+  expect(megabytes.at(-1)).toBeLessThan(10);
+});

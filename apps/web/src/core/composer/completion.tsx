@@ -1,7 +1,8 @@
 // Suggests people after `@`, rooms after `#`, emoji after `:` and commands after `/`.
 import { useEffect, useState } from "react";
 import { useChat } from "../../ui/chat-context.ts";
-import { emojiFinder } from "../../ui/emoji/emoji.ts";
+import { customNames, emojiFinder } from "../../ui/emoji/emoji.ts";
+import { shownEmoji } from "../../ui/emoji/shown-emoji.tsx";
 import { isDirect, plainName } from "../../ui/format.ts";
 import { useLoaded, useWindowEvent } from "../../ui/hooks.ts";
 import { Listbox, useListbox } from "../../ui/listbox.tsx";
@@ -82,13 +83,13 @@ function offerView({ sign, name, hint }: Offer) {
 }
 
 function useOffers(roomId: number, token: string, isCommand: boolean): readonly Offer[] {
-  const { sync } = useChat();
+  const { client, sync } = useChat();
   const [sign, typed] = [token[0]?.replace("＠", "@"), token.slice(1)];
   const commands = useCommands(sign === "/" ? roomId : 0);
   const people = usePeopleOffers(roomId, sign === "@" ? typed : undefined, isCommand);
   // The table loads at the first `:`. If that fails, nothing is offered.
   const { value: findEmoji } = useLoaded(
-    async () => (sign === ":" ? await emojiFinder() : undefined),
+    async () => (sign === ":" ? await emojiFinder(await customNames(client)) : undefined),
     sign === ":",
   );
   const best = (offers: readonly Offer[]) =>
@@ -109,7 +110,7 @@ function useOffers(roomId: number, token: string, isCommand: boolean): readonly 
     case ":":
       return (findEmoji?.(typed.toLowerCase()) ?? []).map(({ emoji, names }) => {
         const name = names.find((one) => one.startsWith(typed)) ?? names[0];
-        return { word: emoji, sign: emoji, name: `:${name}:` };
+        return { word: emoji, sign: shownEmoji(emoji), name: `:${name}:` };
       });
     default:
       return [];

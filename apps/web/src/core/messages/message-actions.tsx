@@ -2,6 +2,7 @@
 import type { Message } from "@parley/client/browser";
 import type { ComponentProps, MouseEvent } from "react";
 import { useChat } from "../../ui/chat-context.ts";
+import { shownEmoji } from "../../ui/emoji/shown-emoji.tsx";
 import { useStore } from "../../ui/hooks.ts";
 import { IconButton, type IconName } from "../../ui/icon.tsx";
 import { Button } from "../../ui/parts.tsx";
@@ -55,7 +56,7 @@ export function QuickReactions({ message, acts, ...rest }: ActionProps & Compone
     <Button
       key={emoji}
       {...rest}
-      label={emoji}
+      label={shownEmoji(emoji)}
       aria-label={t("message.reactWith", { emoji })}
       onClick={(event) => {
         rest.onClick?.(event);

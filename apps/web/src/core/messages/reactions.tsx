@@ -1,6 +1,7 @@
 import type { Message } from "@parley/client/browser";
 import { type PointerEvent, useSyncExternalStore } from "react";
 import { useChat } from "../../ui/chat-context.ts";
+import { shownEmoji } from "../../ui/emoji/shown-emoji.tsx";
 import { plainName } from "../../ui/format.ts";
 import { useLongPress } from "../../ui/long-press.ts";
 import type { MessageActs } from "./message-acts.ts";
@@ -43,7 +44,7 @@ export function Reactions({ message, onReact, onOpen }: ReactionsProps) {
               title={names.map(plainName).join(", ") + (names.length < count ? " …" : "")}
               onClick={() => onReact(message, emoji, !isMine)}
             >
-              {emoji} {count}
+              {shownEmoji(emoji)} {count}
             </button>
           </li>
         );

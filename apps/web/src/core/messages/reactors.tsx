@@ -1,6 +1,7 @@
 // Who reacted to a message. A tooltip says so too, but only to a mouse.
 import type { Message } from "@parley/client/browser";
 import { useAccount } from "../../ui/chat-context.ts";
+import { shownEmoji } from "../../ui/emoji/shown-emoji.tsx";
 import { Popover, type PopupProps } from "../../ui/popover.tsx";
 import { Avatar } from "../people/avatar.tsx";
 import { useName } from "../people/names.tsx";
@@ -15,7 +16,7 @@ export function Reactors({ message, ...popup }: ReactorsProps) {
         {message.reactions.map(({ emoji, count, accountIds }) => (
           <div key={emoji}>
             <dt>
-              {emoji} <small>{count}</small>
+              {shownEmoji(emoji)} <small>{count}</small>
             </dt>
             {accountIds.map((id) => (
               <Reactor key={id} id={id} />

@@ -3,6 +3,7 @@ import type { Message, Room } from "@parley/client/browser";
 import { NAMINGS_MAX, namingsIn, whoIs } from "@parley/protocol/text";
 import type { Chat } from "../../chat/chat.ts";
 import { useChat, useHealth } from "../../ui/chat-context.ts";
+import { shownEmoji } from "../../ui/emoji/shown-emoji.tsx";
 import { plainName } from "../../ui/format.ts";
 import { useLoaded, useStore } from "../../ui/hooks.ts";
 import type { Prose } from "../../ui/markdown/markdown.tsx";
@@ -14,22 +15,28 @@ import { findRoom } from "./room-names.ts";
 
 /** It does not count inside a word. */
 const ROOM_SIGN = /(?<![\p{LC}\p{N}&/#])#(?=[^\s#])/gu;
+const EMOJI_CODE = /(?<!\w):[a-z\d_+-]{1,30}:(?!\w)/g;
 const DIRECTORY_PAUSE_MS = 5_000;
 const FRESH_MS = 60_000;
 
 /** Renders the message's pieces of prose, in their order. Further references stay text (P11). */
 export function referencesIn(message: Message): Prose {
-  let [namesLeft, roomsLeft] = [NAMINGS_MAX, NAMINGS_MAX];
+  let [namesLeft, roomsLeft, emojiLeft] = [NAMINGS_MAX, NAMINGS_MAX, NAMINGS_MAX];
   const hasMentions = message.mentionsRoom || message.mentions.length > 0;
   return (text, isQuoted) => {
     const names = hasMentions && !isQuoted ? [...namingsIn(text)] : [];
     const rooms = [...text.matchAll(ROOM_SIGN)].map(({ index }) => ({ at: index, word: "" }));
     const signs = [
       ...names.filter(() => namesLeft-- > 0),
+      ...[...text.matchAll(EMOJI_CODE)]
+        .map(({ index, 0: word }) => ({ at: index, word }))
+        .filter(() => emojiLeft-- > 0),
       ...rooms.filter(() => roomsLeft-- > 0),
     ].sort((one, other) => one.at - other.at);
     const references = signs.map(({ at, word }, index) => {
       const props = { text: text.slice(at, signs[index + 1]?.at), message };
+      if (text[at] === ":")
+        return [shownEmoji(props.text.slice(0, word.length)), props.text.slice(word.length)];
       return word ? <Mention key={at} word={word} {...props} /> : <RoomLink key={at} {...props} />;
     });
     return [text.slice(0, signs[0]?.at), ...references];

@@ -97,6 +97,7 @@ export function StatusDialog({ onClose }: Closable) {
       </Form>
       {picker.popup && (
         <EmojiPopover
+          isPlain
           {...picker.popup}
           label={t("status.emoji")}
           align="start"

@@ -1,28 +1,39 @@
 // The picker and its data load when it first opens.
+
+import type { ParleyClient } from "@parley/client/browser";
 import type { EmojiPickerListEmojiProps, EmojiPickerListRowProps } from "frimousse";
 import { type KeyboardEvent, useState } from "react";
 import { DialogBoundary } from "../boundary.tsx";
+import { useChat } from "../chat-context.ts";
 import { useLoaded } from "../hooks.ts";
 import { isComposing } from "../keyboard.ts";
 import { Alert, Status } from "../parts.tsx";
 import { Popover, type PopupProps } from "../popover.tsx";
-import { emojiTable } from "./emoji.ts";
+import { customNames, emojiTable, withCustom } from "./emoji.ts";
 import { t } from "./later-texts.ts";
 import { saveEmojiUse, withOftenUsed } from "./often-used.ts";
+import { shownEmoji } from "./shown-emoji.tsx";
 
 interface PickerProps extends PopupProps {
+  /** Without the team's own emoji. */
+  readonly isPlain?: boolean;
   /** Called after `onClose`. */
   readonly onPick: (emoji: string) => void;
 }
 
-async function load() {
-  const [{ EmojiPicker }, table] = await Promise.all([import("frimousse"), emojiTable()]);
-  return { EmojiPicker, table };
+async function load(client: ParleyClient | undefined) {
+  const [{ EmojiPicker }, { data }, names = []] = await Promise.all([
+    import("frimousse"),
+    emojiTable(),
+    client && customNames(client),
+  ]);
+  return { EmojiPicker, all: withCustom(data, names, t("emoji.custom")) };
 }
 
-export function Picker({ onPick, ...popup }: PickerProps) {
+export function Picker({ onPick, isPlain, ...popup }: PickerProps) {
   const { onClose } = popup;
-  const { value, problem } = useLoaded(load);
+  const { client } = useChat();
+  const { value, problem } = useLoaded(() => load(isPlain ? undefined : client));
   const pick = (emoji: string) => {
     saveEmojiUse(emoji);
     onClose();
@@ -41,8 +52,8 @@ export function Picker({ onPick, ...popup }: PickerProps) {
 
 type GridProps = Awaited<ReturnType<typeof load>> & Pick<PickerProps, "onPick">;
 
-function Grid({ EmojiPicker, table, onPick }: GridProps) {
-  const [data] = useState(() => withOftenUsed(table.data, t("emoji.often")));
+function Grid({ EmojiPicker, all, onPick }: GridProps) {
+  const [data] = useState(() => withOftenUsed(all, t("emoji.often")));
   return (
     <EmojiPicker.Root
       className="emoji-picker"
@@ -91,7 +102,7 @@ function Row({ "aria-rowindex": at, ...props }: EmojiPickerListRowProps) {
 function Emoji({ emoji, "aria-colindex": at, ...props }: EmojiPickerListEmojiProps) {
   return (
     <button type="button" {...props} {...counted("aria-colindex", at)}>
-      {emoji.emoji}
+      {shownEmoji(emoji.emoji)}
     </button>
   );
 }

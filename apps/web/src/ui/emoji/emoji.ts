@@ -6,12 +6,16 @@ import {
   LIMITS,
   type NamedEmoji,
   namedEmoji,
+  type ParleyClient,
+  SINCE_0_3_0,
 } from "@parley/client/browser";
 import type { EmojiData, SkinTone } from "frimousse";
 import { bytesOf } from "../format.ts";
 
 /** In the order of the table's `tone`, which counts from 1. */
 const TONES = ["light", "medium-light", "medium", "medium-dark", "dark"] as const;
+/** A category that neither the table nor the often used ones have. */
+const CUSTOM = -2;
 
 export interface EmojiTable {
   readonly data: EmojiData;
@@ -31,8 +35,34 @@ export function emojiTable(): Promise<EmojiTable> {
   return table;
 }
 
-export async function emojiFinder(): Promise<EmojiFinder> {
-  const { named } = await emojiTable();
+/** The team's own. Without a server, the usual emoji must not wait. */
+export async function customNames(client: ParleyClient): Promise<readonly string[]> {
+  if (client.stateVersion < SINCE_0_3_0) return [];
+  return client.call("listEmoji", {}, { deadlineMs: 1_000 }).then(
+    ({ names }) => names,
+    () => [],
+  );
+}
+
+export function withCustom(data: EmojiData, names: readonly string[], label: string): EmojiData {
+  const own = names.map((name) => ({
+    emoji: `:${name}:`,
+    category: CUSTOM,
+    label: name,
+    tags: [],
+    version: 1,
+    skins: undefined,
+  }));
+  return {
+    ...data,
+    emojis: [...own, ...data.emojis],
+    categories: [{ index: CUSTOM, label }, ...data.categories],
+  };
+}
+
+export async function emojiFinder(custom: readonly string[] = []): Promise<EmojiFinder> {
+  const own = custom.map((name) => ({ emoji: `:${name}:`, names: [name], words: [] }));
+  const named = [...own, ...(await emojiTable()).named];
   return (begun) => emojiCandidates(named, begun);
 }
 

@@ -9,5 +9,6 @@ export const { english, t } = catalogue({
   "emoji.skinTone": "Change skin tone",
   "emoji.none": "No emoji found",
   "emoji.list": "Emoji",
+  "emoji.custom": "Custom",
   "emoji.often": "Frequently used",
 });

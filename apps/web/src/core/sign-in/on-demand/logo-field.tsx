@@ -26,7 +26,7 @@ export function LogoField({ label, run, onLogo }: LogoFieldProps) {
   );
 }
 
-async function logoOf(file: File): Promise<Uint8Array> {
+export async function logoOf(file: File): Promise<Uint8Array> {
   const image = new Image();
   try {
     if (file.size <= FILE_BYTES_MAX) image.src = URL.createObjectURL(file);

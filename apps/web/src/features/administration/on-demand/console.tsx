@@ -9,6 +9,7 @@ import { useRefresh } from "../../../ui/refresh.ts";
 import { Tabs } from "../../../ui/tabs.tsx";
 import { toast, toastProblem } from "../../../ui/toast.tsx";
 import { Audit } from "./audit.tsx";
+import { TeamEmoji } from "./emoji.tsx";
 import { Groups } from "./groups.tsx";
 import { People } from "./people.tsx";
 import { Rooms } from "./rooms.tsx";
@@ -48,6 +49,7 @@ export function Console() {
               isUpgraded && [t("console.people"), <People key="people" run={run} />],
               isUpgraded && [t("console.rooms"), <Rooms key="rooms" run={run} />],
               isUpgraded && [t("console.groups"), <Groups key="groups" run={run} />],
+              isUpgraded && [t("console.emoji"), <TeamEmoji key="emoji" run={run} />],
               [settings, <Settings key="settings" run={run} />],
               isUpgraded && [t("console.audit"), <Audit key="audit" run={run} />],
             ]}

@@ -50,7 +50,7 @@ export function useRows<Row>(
 interface TableProps<Row> extends PropsWithChildren {
   readonly list: ReturnType<typeof useRows<Row>>;
   readonly searchLabel: string;
-  readonly keyOf: (row: Row) => number | undefined;
+  readonly keyOf: (row: Row) => number | string | undefined;
   /** A column without a title holds the row's menu. */
   readonly columns: readonly (readonly [title: string, cell: (row: Row) => ReactNode])[];
 }

@@ -9,6 +9,7 @@ import { Menu } from "../../../ui/menu.tsx";
 import { Alert } from "../../../ui/parts.tsx";
 import { linkTo } from "../../../ui/route.ts";
 import { type Asked, NamesField, SearchTable, type TabProps, useAsk, useRows } from "./parts.tsx";
+import { retentionForm } from "./retention.tsx";
 import { t } from "./texts.ts";
 
 export function Rooms({ run }: TabProps) {
@@ -35,6 +36,10 @@ export function Rooms({ run }: TabProps) {
         {
           label: t("halls.remove"),
           onSelect: () => ask(membersForm(client, room, "removeMember", t("halls.remove"))),
+        },
+        {
+          label: t("retention.title"),
+          onSelect: () => run(() => retentionForm(client, room.id).then(ask)),
         },
         { label: t("halls.delete"), isDanger: true, onSelect: () => remove(room) },
       ]}

@@ -18,6 +18,7 @@ import { type Run, useLoaded } from "../../../ui/hooks.ts";
 import { Button } from "../../../ui/parts.tsx";
 import { useTeam } from "../../team/state.ts";
 import { type Asked, ShownOnce, type TabProps, useAsk, useEntrance } from "./parts.tsx";
+import { retentionForm } from "./retention.tsx";
 import { t } from "./texts.ts";
 
 const GIGABYTE = 2 ** 30;
@@ -200,6 +201,13 @@ function Services({ team, run }: SectionProps) {
         defaultValue={overview && overview.fileBytesMax / GIGABYTE}
         onSave={(typed) => run(() => setQuota(typed), SAVED)}
       />
+      <div className="toggle">
+        <span className="spacer">{t("retention.about")}</span>
+        <Button
+          label={t("retention.title")}
+          onClick={() => run(() => retentionForm(client, 0).then(ask))}
+        />
+      </div>
       {isOwner && (
         <>
           <Line

@@ -154,4 +154,21 @@ export const { english, t } = catalogue({
   "options.tokenWarning":
     "Whoever has the token can create, change and deactivate accounts. An earlier token stops working.",
   "options.tokenName": "Token",
+
+  "console.emoji": "Emoji",
+
+  "custom.search": "Search emoji",
+  "custom.add": "Add pictures",
+
+  "retention.title": "Retention",
+  "retention.days": "Days to keep messages",
+  "retention.same": "As in other rooms",
+  "retention.never": "Forever",
+  "retention.hold": "On hold: nothing expires",
+  "retention.question": "Delete old messages for good?",
+  "retention.warning":
+    "Messages deleted now: {messages}, with {size} of files. More follow as they get old.",
+  "retention.confirm": "Delete old messages",
+
+  "retention.about": "Delete old messages and files",
 });

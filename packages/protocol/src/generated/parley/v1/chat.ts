@@ -99,6 +99,16 @@ import { FindMessageAtRequest, FindMessageAtResponse } from "./dates.ts";
 import { ConfirmDeviceRequest, ConfirmDeviceResponse, SignInDeviceRequest, SignInDeviceResponse } from "./devices.ts";
 import { OpenDirectRequest, OpenDirectResponse, OpenGroupRequest, OpenGroupResponse } from "./direct.ts";
 import {
+  AddEmojiRequest,
+  AddEmojiResponse,
+  GetEmojiRequest,
+  GetEmojiResponse,
+  ListEmojiRequest,
+  ListEmojiResponse,
+  RemoveEmojiRequest,
+  RemoveEmojiResponse,
+} from "./emoji.ts";
+import {
   DownloadRequest,
   DownloadResponse,
   SetFileQuotaRequest,
@@ -245,6 +255,14 @@ import {
   SetRegistrationRequest,
   SetRegistrationResponse,
 } from "./registration.ts";
+import {
+  GetRetentionRequest,
+  GetRetentionResponse,
+  PreviewRetentionRequest,
+  PreviewRetentionResponse,
+  SetRetentionRequest,
+  SetRetentionResponse,
+} from "./retention.ts";
 import { ListRoomEventsRequest, ListRoomEventsResponse } from "./room_events.ts";
 import { SetRoomRulesRequest, SetRoomRulesResponse } from "./room_rules.ts";
 import {
@@ -717,6 +735,42 @@ export const ChatService = {
     requestDeserialize: (value: Buffer): OpenGroupRequest => OpenGroupRequest.decode(value),
     responseSerialize: (value: OpenGroupResponse): Buffer => Buffer.from(OpenGroupResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): OpenGroupResponse => OpenGroupResponse.decode(value),
+  },
+  addEmoji: {
+    path: "/parley.v1.Chat/AddEmoji" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: AddEmojiRequest): Buffer => Buffer.from(AddEmojiRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): AddEmojiRequest => AddEmojiRequest.decode(value),
+    responseSerialize: (value: AddEmojiResponse): Buffer => Buffer.from(AddEmojiResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): AddEmojiResponse => AddEmojiResponse.decode(value),
+  },
+  removeEmoji: {
+    path: "/parley.v1.Chat/RemoveEmoji" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: RemoveEmojiRequest): Buffer => Buffer.from(RemoveEmojiRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RemoveEmojiRequest => RemoveEmojiRequest.decode(value),
+    responseSerialize: (value: RemoveEmojiResponse): Buffer => Buffer.from(RemoveEmojiResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RemoveEmojiResponse => RemoveEmojiResponse.decode(value),
+  },
+  listEmoji: {
+    path: "/parley.v1.Chat/ListEmoji" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListEmojiRequest): Buffer => Buffer.from(ListEmojiRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListEmojiRequest => ListEmojiRequest.decode(value),
+    responseSerialize: (value: ListEmojiResponse): Buffer => Buffer.from(ListEmojiResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListEmojiResponse => ListEmojiResponse.decode(value),
+  },
+  getEmoji: {
+    path: "/parley.v1.Chat/GetEmoji" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: GetEmojiRequest): Buffer => Buffer.from(GetEmojiRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetEmojiRequest => GetEmojiRequest.decode(value),
+    responseSerialize: (value: GetEmojiResponse): Buffer => Buffer.from(GetEmojiResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): GetEmojiResponse => GetEmojiResponse.decode(value),
   },
   upload: {
     path: "/parley.v1.Chat/Upload" as const,
@@ -1297,6 +1351,37 @@ export const ChatService = {
       Buffer.from(SetRegistrationResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SetRegistrationResponse => SetRegistrationResponse.decode(value),
   },
+  setRetention: {
+    path: "/parley.v1.Chat/SetRetention" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetRetentionRequest): Buffer => Buffer.from(SetRetentionRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetRetentionRequest => SetRetentionRequest.decode(value),
+    responseSerialize: (value: SetRetentionResponse): Buffer =>
+      Buffer.from(SetRetentionResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetRetentionResponse => SetRetentionResponse.decode(value),
+  },
+  getRetention: {
+    path: "/parley.v1.Chat/GetRetention" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: GetRetentionRequest): Buffer => Buffer.from(GetRetentionRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetRetentionRequest => GetRetentionRequest.decode(value),
+    responseSerialize: (value: GetRetentionResponse): Buffer =>
+      Buffer.from(GetRetentionResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): GetRetentionResponse => GetRetentionResponse.decode(value),
+  },
+  previewRetention: {
+    path: "/parley.v1.Chat/PreviewRetention" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: PreviewRetentionRequest): Buffer =>
+      Buffer.from(PreviewRetentionRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): PreviewRetentionRequest => PreviewRetentionRequest.decode(value),
+    responseSerialize: (value: PreviewRetentionResponse): Buffer =>
+      Buffer.from(PreviewRetentionResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): PreviewRetentionResponse => PreviewRetentionResponse.decode(value),
+  },
   listRoomEvents: {
     path: "/parley.v1.Chat/ListRoomEvents" as const,
     requestStream: false as const,
@@ -1663,6 +1748,10 @@ export interface ChatServer extends UntypedServiceImplementation {
   confirmDevice: handleUnaryCall<ConfirmDeviceRequest, ConfirmDeviceResponse>;
   openDirect: handleUnaryCall<OpenDirectRequest, OpenDirectResponse>;
   openGroup: handleUnaryCall<OpenGroupRequest, OpenGroupResponse>;
+  addEmoji: handleUnaryCall<AddEmojiRequest, AddEmojiResponse>;
+  removeEmoji: handleUnaryCall<RemoveEmojiRequest, RemoveEmojiResponse>;
+  listEmoji: handleUnaryCall<ListEmojiRequest, ListEmojiResponse>;
+  getEmoji: handleUnaryCall<GetEmojiRequest, GetEmojiResponse>;
   upload: handleUnaryCall<UploadRequest, UploadResponse>;
   download: handleUnaryCall<DownloadRequest, DownloadResponse>;
   setFileQuota: handleUnaryCall<SetFileQuotaRequest, SetFileQuotaResponse>;
@@ -1722,6 +1811,9 @@ export interface ChatServer extends UntypedServiceImplementation {
   register: handleUnaryCall<RegisterRequest, RegisterResponse>;
   getRegistration: handleUnaryCall<GetRegistrationRequest, GetRegistrationResponse>;
   setRegistration: handleUnaryCall<SetRegistrationRequest, SetRegistrationResponse>;
+  setRetention: handleUnaryCall<SetRetentionRequest, SetRetentionResponse>;
+  getRetention: handleUnaryCall<GetRetentionRequest, GetRetentionResponse>;
+  previewRetention: handleUnaryCall<PreviewRetentionRequest, PreviewRetentionResponse>;
   listRoomEvents: handleUnaryCall<ListRoomEventsRequest, ListRoomEventsResponse>;
   setRoomRules: handleUnaryCall<SetRoomRulesRequest, SetRoomRulesResponse>;
   createRoom: handleUnaryCall<CreateRoomRequest, CreateRoomResponse>;
@@ -2352,6 +2444,66 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: OpenGroupResponse) => void,
+  ): ClientUnaryCall;
+  addEmoji(
+    request: AddEmojiRequest,
+    callback: (error: ServiceError | null, response: AddEmojiResponse) => void,
+  ): ClientUnaryCall;
+  addEmoji(
+    request: AddEmojiRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: AddEmojiResponse) => void,
+  ): ClientUnaryCall;
+  addEmoji(
+    request: AddEmojiRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: AddEmojiResponse) => void,
+  ): ClientUnaryCall;
+  removeEmoji(
+    request: RemoveEmojiRequest,
+    callback: (error: ServiceError | null, response: RemoveEmojiResponse) => void,
+  ): ClientUnaryCall;
+  removeEmoji(
+    request: RemoveEmojiRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: RemoveEmojiResponse) => void,
+  ): ClientUnaryCall;
+  removeEmoji(
+    request: RemoveEmojiRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: RemoveEmojiResponse) => void,
+  ): ClientUnaryCall;
+  listEmoji(
+    request: ListEmojiRequest,
+    callback: (error: ServiceError | null, response: ListEmojiResponse) => void,
+  ): ClientUnaryCall;
+  listEmoji(
+    request: ListEmojiRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListEmojiResponse) => void,
+  ): ClientUnaryCall;
+  listEmoji(
+    request: ListEmojiRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListEmojiResponse) => void,
+  ): ClientUnaryCall;
+  getEmoji(
+    request: GetEmojiRequest,
+    callback: (error: ServiceError | null, response: GetEmojiResponse) => void,
+  ): ClientUnaryCall;
+  getEmoji(
+    request: GetEmojiRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: GetEmojiResponse) => void,
+  ): ClientUnaryCall;
+  getEmoji(
+    request: GetEmojiRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: GetEmojiResponse) => void,
   ): ClientUnaryCall;
   upload(
     request: UploadRequest,
@@ -3225,6 +3377,51 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SetRegistrationResponse) => void,
+  ): ClientUnaryCall;
+  setRetention(
+    request: SetRetentionRequest,
+    callback: (error: ServiceError | null, response: SetRetentionResponse) => void,
+  ): ClientUnaryCall;
+  setRetention(
+    request: SetRetentionRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetRetentionResponse) => void,
+  ): ClientUnaryCall;
+  setRetention(
+    request: SetRetentionRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetRetentionResponse) => void,
+  ): ClientUnaryCall;
+  getRetention(
+    request: GetRetentionRequest,
+    callback: (error: ServiceError | null, response: GetRetentionResponse) => void,
+  ): ClientUnaryCall;
+  getRetention(
+    request: GetRetentionRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: GetRetentionResponse) => void,
+  ): ClientUnaryCall;
+  getRetention(
+    request: GetRetentionRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: GetRetentionResponse) => void,
+  ): ClientUnaryCall;
+  previewRetention(
+    request: PreviewRetentionRequest,
+    callback: (error: ServiceError | null, response: PreviewRetentionResponse) => void,
+  ): ClientUnaryCall;
+  previewRetention(
+    request: PreviewRetentionRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: PreviewRetentionResponse) => void,
+  ): ClientUnaryCall;
+  previewRetention(
+    request: PreviewRetentionRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: PreviewRetentionResponse) => void,
   ): ClientUnaryCall;
   listRoomEvents(
     request: ListRoomEventsRequest,

@@ -34,6 +34,7 @@ import {
 } from "./bots.ts";
 import { ConfirmDeviceRequest, SignInDeviceCommand } from "./devices.ts";
 import { OpenDirectCommand, OpenGroupCommand } from "./direct.ts";
+import { AddEmojiCommand, RemoveEmojiRequest } from "./emoji.ts";
 import { SetFileQuotaCommand, UploadCommand } from "./files.ts";
 import { CreateInviteCommand, RevokeInviteCommand } from "./invites.ts";
 import { AdvanceJobCursorCommand } from "./job_cursors.ts";
@@ -82,6 +83,7 @@ import { ProvisionGroupCommand, ProvisionPersonCommand, SetScimTokenCommand } fr
 import { CreatePushKeyCommand, RecordPushesCommand, SetPushCommand } from "./push.ts";
 import { ReactCommand } from "./reactions.ts";
 import { RegisterCommand, SetRegistrationCommand } from "./registration.ts";
+import { ExpireMessagesCommand, SetRetentionRequest } from "./retention.ts";
 import { SetRoomRulesRequest } from "./room_rules.ts";
 import { CreateRoomCommand, DeleteRoomCommand, UpdateRoomCommand } from "./rooms.ts";
 import { SaveMessageRequest } from "./saved.ts";
@@ -228,6 +230,10 @@ export interface Command {
     | { $case: "countWrongCode"; value: CountWrongCodeCommand }
     | { $case: "createSealKey"; value: CreateSealKeyCommand }
     | { $case: "endProviderSignIns"; value: EndProviderSignInsCommand }
+    | { $case: "addEmoji"; value: AddEmojiCommand }
+    | { $case: "removeEmoji"; value: RemoveEmojiRequest }
+    | { $case: "setRetention"; value: SetRetentionRequest }
+    | { $case: "expireMessages"; value: ExpireMessagesCommand }
     | undefined;
 }
 
@@ -576,6 +582,18 @@ export const Command: MessageFns<Command> = {
         break;
       case "endProviderSignIns":
         EndProviderSignInsCommand.encode(message.op.value, writer.uint32(1306).fork()).join();
+        break;
+      case "addEmoji":
+        AddEmojiCommand.encode(message.op.value, writer.uint32(1314).fork()).join();
+        break;
+      case "removeEmoji":
+        RemoveEmojiRequest.encode(message.op.value, writer.uint32(1322).fork()).join();
+        break;
+      case "setRetention":
+        SetRetentionRequest.encode(message.op.value, writer.uint32(1346).fork()).join();
+        break;
+      case "expireMessages":
+        ExpireMessagesCommand.encode(message.op.value, writer.uint32(1370).fork()).join();
         break;
     }
     return writer;
@@ -1529,6 +1547,38 @@ export const Command: MessageFns<Command> = {
               $case: "endProviderSignIns",
               value: EndProviderSignInsCommand.decode(reader, reader.uint32()),
             };
+            continue;
+          }
+          case 164: {
+            if (tag !== 1314) {
+              break;
+            }
+
+            message.op = { $case: "addEmoji", value: AddEmojiCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 165: {
+            if (tag !== 1322) {
+              break;
+            }
+
+            message.op = { $case: "removeEmoji", value: RemoveEmojiRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 168: {
+            if (tag !== 1346) {
+              break;
+            }
+
+            message.op = { $case: "setRetention", value: SetRetentionRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 171: {
+            if (tag !== 1370) {
+              break;
+            }
+
+            message.op = { $case: "expireMessages", value: ExpireMessagesCommand.decode(reader, reader.uint32()) };
             continue;
           }
         }

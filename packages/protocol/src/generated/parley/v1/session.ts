@@ -85,6 +85,16 @@ import {
 import { FindMessageAtRequest, FindMessageAtResponse } from "./dates.ts";
 import { ConfirmDeviceRequest, ConfirmDeviceResponse, SignInDeviceRequest, SignInDeviceResponse } from "./devices.ts";
 import { OpenDirectRequest, OpenDirectResponse, OpenGroupRequest, OpenGroupResponse } from "./direct.ts";
+import {
+  AddEmojiRequest,
+  AddEmojiResponse,
+  GetEmojiRequest,
+  GetEmojiResponse,
+  ListEmojiRequest,
+  ListEmojiResponse,
+  RemoveEmojiRequest,
+  RemoveEmojiResponse,
+} from "./emoji.ts";
 import { Error } from "./errors.ts";
 import {
   DownloadRequest,
@@ -234,6 +244,14 @@ import {
   SetRegistrationRequest,
   SetRegistrationResponse,
 } from "./registration.ts";
+import {
+  GetRetentionRequest,
+  GetRetentionResponse,
+  PreviewRetentionRequest,
+  PreviewRetentionResponse,
+  SetRetentionRequest,
+  SetRetentionResponse,
+} from "./retention.ts";
 import { ListRoomEventsRequest, ListRoomEventsResponse } from "./room_events.ts";
 import { SetRoomRulesRequest, SetRoomRulesResponse } from "./room_rules.ts";
 import {
@@ -522,6 +540,13 @@ export interface Request {
     | { $case: "deleteUserGroup"; value: DeleteUserGroupRequest }
     | { $case: "listUserGroups"; value: ListUserGroupsRequest }
     | { $case: "listUserGroupMembers"; value: ListUserGroupMembersRequest }
+    | { $case: "addEmoji"; value: AddEmojiRequest }
+    | { $case: "removeEmoji"; value: RemoveEmojiRequest }
+    | { $case: "listEmoji"; value: ListEmojiRequest }
+    | { $case: "getEmoji"; value: GetEmojiRequest }
+    | { $case: "setRetention"; value: SetRetentionRequest }
+    | { $case: "getRetention"; value: GetRetentionRequest }
+    | { $case: "previewRetention"; value: PreviewRetentionRequest }
     | undefined;
 }
 
@@ -662,6 +687,13 @@ export interface Reply {
     | { $case: "deleteUserGroup"; value: DeleteUserGroupResponse }
     | { $case: "listUserGroups"; value: ListUserGroupsResponse }
     | { $case: "listUserGroupMembers"; value: ListUserGroupMembersResponse }
+    | { $case: "addEmoji"; value: AddEmojiResponse }
+    | { $case: "removeEmoji"; value: RemoveEmojiResponse }
+    | { $case: "listEmoji"; value: ListEmojiResponse }
+    | { $case: "getEmoji"; value: GetEmojiResponse }
+    | { $case: "setRetention"; value: SetRetentionResponse }
+    | { $case: "getRetention"; value: GetRetentionResponse }
+    | { $case: "previewRetention"; value: PreviewRetentionResponse }
     | undefined;
 }
 
@@ -1761,6 +1793,27 @@ export const Request: MessageFns<Request> = {
         break;
       case "listUserGroupMembers":
         ListUserGroupMembersRequest.encode(message.op.value, writer.uint32(1210).fork()).join();
+        break;
+      case "addEmoji":
+        AddEmojiRequest.encode(message.op.value, writer.uint32(1314).fork()).join();
+        break;
+      case "removeEmoji":
+        RemoveEmojiRequest.encode(message.op.value, writer.uint32(1322).fork()).join();
+        break;
+      case "listEmoji":
+        ListEmojiRequest.encode(message.op.value, writer.uint32(1330).fork()).join();
+        break;
+      case "getEmoji":
+        GetEmojiRequest.encode(message.op.value, writer.uint32(1338).fork()).join();
+        break;
+      case "setRetention":
+        SetRetentionRequest.encode(message.op.value, writer.uint32(1346).fork()).join();
+        break;
+      case "getRetention":
+        GetRetentionRequest.encode(message.op.value, writer.uint32(1354).fork()).join();
+        break;
+      case "previewRetention":
+        PreviewRetentionRequest.encode(message.op.value, writer.uint32(1362).fork()).join();
         break;
     }
     return writer;
@@ -2873,6 +2926,62 @@ export const Request: MessageFns<Request> = {
             };
             continue;
           }
+          case 164: {
+            if (tag !== 1314) {
+              break;
+            }
+
+            message.op = { $case: "addEmoji", value: AddEmojiRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 165: {
+            if (tag !== 1322) {
+              break;
+            }
+
+            message.op = { $case: "removeEmoji", value: RemoveEmojiRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 166: {
+            if (tag !== 1330) {
+              break;
+            }
+
+            message.op = { $case: "listEmoji", value: ListEmojiRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 167: {
+            if (tag !== 1338) {
+              break;
+            }
+
+            message.op = { $case: "getEmoji", value: GetEmojiRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 168: {
+            if (tag !== 1346) {
+              break;
+            }
+
+            message.op = { $case: "setRetention", value: SetRetentionRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 169: {
+            if (tag !== 1354) {
+              break;
+            }
+
+            message.op = { $case: "getRetention", value: GetRetentionRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 170: {
+            if (tag !== 1362) {
+              break;
+            }
+
+            message.op = { $case: "previewRetention", value: PreviewRetentionRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3291,6 +3400,27 @@ export const Reply: MessageFns<Reply> = {
         break;
       case "listUserGroupMembers":
         ListUserGroupMembersResponse.encode(message.result.value, writer.uint32(1210).fork()).join();
+        break;
+      case "addEmoji":
+        AddEmojiResponse.encode(message.result.value, writer.uint32(1314).fork()).join();
+        break;
+      case "removeEmoji":
+        RemoveEmojiResponse.encode(message.result.value, writer.uint32(1322).fork()).join();
+        break;
+      case "listEmoji":
+        ListEmojiResponse.encode(message.result.value, writer.uint32(1330).fork()).join();
+        break;
+      case "getEmoji":
+        GetEmojiResponse.encode(message.result.value, writer.uint32(1338).fork()).join();
+        break;
+      case "setRetention":
+        SetRetentionResponse.encode(message.result.value, writer.uint32(1346).fork()).join();
+        break;
+      case "getRetention":
+        GetRetentionResponse.encode(message.result.value, writer.uint32(1354).fork()).join();
+        break;
+      case "previewRetention":
+        PreviewRetentionResponse.encode(message.result.value, writer.uint32(1362).fork()).join();
         break;
     }
     return writer;
@@ -4448,6 +4578,65 @@ export const Reply: MessageFns<Reply> = {
             message.result = {
               $case: "listUserGroupMembers",
               value: ListUserGroupMembersResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 164: {
+            if (tag !== 1314) {
+              break;
+            }
+
+            message.result = { $case: "addEmoji", value: AddEmojiResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 165: {
+            if (tag !== 1322) {
+              break;
+            }
+
+            message.result = { $case: "removeEmoji", value: RemoveEmojiResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 166: {
+            if (tag !== 1330) {
+              break;
+            }
+
+            message.result = { $case: "listEmoji", value: ListEmojiResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 167: {
+            if (tag !== 1338) {
+              break;
+            }
+
+            message.result = { $case: "getEmoji", value: GetEmojiResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 168: {
+            if (tag !== 1346) {
+              break;
+            }
+
+            message.result = { $case: "setRetention", value: SetRetentionResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 169: {
+            if (tag !== 1354) {
+              break;
+            }
+
+            message.result = { $case: "getRetention", value: GetRetentionResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 170: {
+            if (tag !== 1362) {
+              break;
+            }
+
+            message.result = {
+              $case: "previewRetention",
+              value: PreviewRetentionResponse.decode(reader, reader.uint32()),
             };
             continue;
           }

@@ -1,0 +1,54 @@
+// How long messages are kept.
+import { expiringAfter } from "@parley/client";
+import { UsageError } from "@parley/platform/usage-error";
+import { LIMITS } from "@parley/protocol";
+import { signedIn } from "../connect/kinds.ts";
+import { managedRoom } from "../connect/lookups.ts";
+import { onOrOff } from "../connect/options.ts";
+import { UNIT_MS, wholeUnits } from "../framework/arguments.ts";
+import { argument, type Commands, flag, option, YES } from "../framework/entry.ts";
+import { ask, isInteractive } from "../framework/prompt.ts";
+import { size } from "../text/format.ts";
+import { typed } from "../text/json.ts";
+
+export const commands: Commands = {
+  retention: signedIn({
+    help: "show how long messages are kept, or change it (admins)",
+    takes: {
+      room: argument("[room]", "room name or id; leave it out for the whole instance"),
+      days: option(
+        "--days <n>",
+        "delete older messages; 0 removes the setting",
+        wholeUnits("days", 0, LIMITS.keepMsMax / UNIT_MS.d),
+      ),
+      hold: onOrOff("--hold", "nothing expires in this room"),
+      dryRun: flag("--dry-run", "only say how much would go"),
+      yes: YES,
+    },
+    async run({ room, days, hold, dryRun, yes }, { call, print }) {
+      const roomId = room === undefined ? 0 : (await managedRoom({ call }, room)).id;
+      const change = { roomId, keepMs: days && days * UNIT_MS.d, hold };
+      if (dryRun || (days ?? hold) !== undefined) {
+        const lost = await expiringAfter({ call }, change);
+        const warning = `This deletes for good: ${lost.messages} of the messages, with ${size(lost.fileBytes)} of files.`;
+        if (dryRun) return print(typed("PreviewRetentionResponse", lost), warning);
+        // Whatever stops the deleting asks no question.
+        const isStricter = roomId === 0 ? Boolean(days) : !hold && (days || lost.messages) > 0;
+        if (isStricter && !yes) await confirm(warning);
+        await call("setRetention", change);
+      }
+      const reply = await call("getRetention", { roomId });
+      const time = reply.keepMs > 0 ? `${reply.keepMs / UNIT_MS.d} d` : "ever";
+      print(
+        reply,
+        reply.hold ? "The room is on hold, so nothing expires." : `Messages are kept for ${time}.`,
+      );
+    },
+  }),
+};
+
+async function confirm(warning: string): Promise<void> {
+  if (!isInteractive()) throw new UsageError(`${warning} Use --yes to confirm.`);
+  if ((await ask(`${warning} Type delete to confirm: `)) !== "delete")
+    throw new UsageError("Nothing was changed.");
+}

@@ -1,0 +1,59 @@
+// The team's own emoji.
+
+import { emojiNameOf, LIMITS } from "@parley/client/browser";
+import { logoOf } from "../../../core/sign-in/on-demand/logo-field.tsx";
+import { useChat } from "../../../ui/chat-context.ts";
+import { CustomEmoji, emojiUrls } from "../../../ui/emoji/custom-emoji.tsx";
+import { Field } from "../../../ui/form.tsx";
+import { QuietButton } from "../../../ui/parts.tsx";
+import { SearchTable, type TabProps, useRows } from "./parts.tsx";
+import { t } from "./texts.ts";
+
+/** A small GIF keeps its motion. Anything else is drawn anew. */
+async function pictureOf(file: File): Promise<Uint8Array> {
+  const isKept = file.type === "image/gif" && file.size <= LIMITS.avatarBytesMax;
+  return isKept ? new Uint8Array(await file.arrayBuffer()) : logoOf(file);
+}
+
+export function TeamEmoji({ run }: TabProps) {
+  const { client } = useChat();
+  const list = useRows(async ({ text, pageToken, pageSize }) => {
+    const { names } = await client.call("listEmoji");
+    const found = names.filter((name) => name >= pageToken && name.includes(emojiNameOf(text)));
+    return [found.slice(0, pageSize), found[pageSize] ?? ""];
+  });
+  const change = async (name: string, file?: File) => {
+    await run(async () =>
+      file
+        ? client.call("addEmoji", { name, data: await pictureOf(file) })
+        : client.call("removeEmoji", { name }),
+    );
+    emojiUrls.delete(`:${name}:`);
+    list.reload();
+  };
+  const add = async (files: Iterable<File>) => {
+    for (const file of [...files]) await change(emojiNameOf(file.name), file);
+  };
+  return (
+    <SearchTable
+      list={list}
+      searchLabel={t("custom.search")}
+      keyOf={(name) => name}
+      columns={[
+        [t("console.emoji"), (name) => <CustomEmoji code={`:${name}:`} />],
+        [t("staff.name"), (name) => `:${name}:`],
+        ["", (name) => <QuietButton label={t("options.remove")} onClick={() => change(name)} />],
+      ]}
+    >
+      <div className="line">
+        <Field
+          label={t("custom.add")}
+          type="file"
+          accept="image/*"
+          multiple
+          onChange={({ target }) => add(target.files ?? [])}
+        />
+      </div>
+    </SearchTable>
+  );
+}

@@ -1,0 +1,12 @@
+import type { ReactNode } from "react";
+import { lazyPart } from "../lazy.tsx";
+
+const CustomEmoji = lazyPart(
+  async () => (await import("./custom-emoji.tsx")).CustomEmoji,
+  ({ code }) => code,
+);
+
+/** `:name:` becomes the team's picture of that name, if there is one. */
+export function shownEmoji(emoji: string): ReactNode {
+  return /^:.+:$/.test(emoji) ? <CustomEmoji key={emoji} code={emoji} /> : emoji;
+}

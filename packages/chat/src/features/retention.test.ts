@@ -1,0 +1,77 @@
+import { createHash } from "node:crypto";
+import { expect, test } from "vitest";
+import { team } from "../../test/support/team.ts";
+import { World } from "../../test/world.ts";
+import { NOBODY } from "../actor.ts";
+import { commandOf } from "../commands.ts";
+
+test("what the preview counts goes, a few at a time, but not in a room on hold", async () => {
+  const { world, ann, bob } = await team();
+  const [roomId, held] = [await bob.room("secret", 2), await bob.room("held", 1)];
+  const data = new Uint8Array(9);
+  await bob.call("upload", {
+    clientFileId: "f",
+    name: "f",
+    size: 9,
+    sha256: createHash("sha256").update(data).digest(),
+    data,
+  });
+  const { message } = await bob.call("send", {
+    roomId,
+    clientMessageId: "f",
+    clientFileIds: ["f"],
+  });
+  for (let n = 2; n <= 120; n += 1) await bob.say(roomId, `ancient ${n}`);
+  await bob.say(held, "ancient evidence");
+  await world.clock.advance(700_000);
+  await bob.call("send", { roomId, body: "recent", clientMessageId: "r", threadRootSeq: 119 });
+  await ann.call("setRetention", { roomId: held, hold: true });
+  expect(await ann.refusal("previewRetention", { roomId })).toBe("ROOM_NOT_FOUND");
+  expect(await ann.call("previewRetention", { keepMs: 600_000 })).toMatchObject({
+    messages: 120,
+    fileBytes: 9,
+  });
+  await ann.call("setRetention", { keepMs: 600_000 });
+  const heard = await bob.listen("messageChanged");
+  const expire = async (id: number) => {
+    const caller = {
+      identity: undefined,
+      remote: "",
+      deadlineMs: world.clock.monotonicMs() + 5_000,
+    };
+    await world.clock.finish(
+      world.service.node.submit(commandOf("expireMessages", { roomId: id }, NOBODY), caller),
+    );
+    return (await heard()).length;
+  };
+  expect([await expire(held), await expire(roomId), await expire(roomId)]).toEqual([0, 100, 120]);
+  expect((await bob.call("search", { query: "ancient" })).hits).toHaveLength(1);
+  expect(await bob.refusal("download", { fileId: message?.attachments[0]?.fileId ?? 0 })).toBe(
+    "FILE_NOT_FOUND",
+  );
+  expect((await bob.call("history", { roomId })).messages.map(({ seq }) => seq)).toEqual([
+    118, 119, 120, 121,
+  ]);
+});
+
+test.each([
+  ["leaps ahead", 0, 999],
+  ["was far behind", -999, 999],
+  ["was far ahead", 999, -999],
+])("a message lasts its time if the clock %s", (_, daysBefore, daysAfter) => {
+  const [world, dayMs] = [new World(), 86_400_000];
+  world.upgrade();
+  const ann = world.register("ann");
+  const roomId = world.room(ann, "hall");
+  world.ok(
+    commandOf("setRetention", { roomId, keepMs: 2 * dayMs, requestId: "" }, ann, world.id()),
+  );
+  world.nowMs += daysBefore * dayMs;
+  world.send(ann, roomId, "hello");
+  const deletedAfter = (days: number) => {
+    world.nowMs += days * dayMs;
+    world.ok(commandOf("expireMessages", { roomId }, NOBODY));
+    return world.db.prepare("SELECT deleted FROM messages").get()?.deleted;
+  };
+  expect([daysAfter, 0.75, 0.75, 0.75].map(deletedAfter)).toEqual([0, 0, 0, 1]);
+});

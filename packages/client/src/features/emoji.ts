@@ -1,0 +1,9 @@
+/** A custom emoji's name from a file's, or from what somebody typed: "Ship It.png" is `ship_it`. */
+export function emojiNameOf(typed: string): string {
+  const stem = typed.trim().replace(/\.\w+$|^:|:$/g, "");
+  return stem
+    .normalize("NFKD")
+    .replace(/\p{M}/gu, "")
+    .replace(/[\s.]+/g, "_")
+    .toLowerCase();
+}

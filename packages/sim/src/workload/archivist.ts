@@ -1,0 +1,41 @@
+// Somebody who writes in a room of their own, and as an admin keeps changing its retention.
+import { AccountRole, RoomVisibility } from "@parley/protocol";
+import type { DeputyParts } from "./deputy.ts";
+
+const ACCOUNT = { username: "archivist", password: "the password of an archivist" };
+const ROOM = { name: "archive", visibility: RoomVisibility.ROOM_VISIBILITY_PRIVATE };
+
+/** Lives until the visitor is stopped. */
+export async function actAsArchivist({
+  visitor,
+  random,
+  gapUsMean,
+  ownerToken,
+}: Omit<DeputyParts, "dateMs">): Promise<void> {
+  let [token, roomId] = ["", 0];
+  const moveIn = async () => {
+    token =
+      ((await visitor.ask("register", ACCOUNT)) ?? (await visitor.ask("login", ACCOUNT)))?.token ??
+      "";
+    const promotion = { username: ACCOUNT.username, role: AccountRole.ACCOUNT_ROLE_ADMIN };
+    if (token && (await visitor.ask("setAccountRole", promotion, ownerToken())))
+      roomId = (await visitor.ask("createRoom", ROOM, token))?.room?.id ?? 0;
+  };
+  for (let turn = 0; !visitor.isStopped; turn += 1) {
+    await visitor.pause(random.exponential(gapUsMean));
+    if (ownerToken() === "") continue;
+    const rule = {
+      roomId,
+      keepMs: random.pick([0, 5_000, 5_000, 9_000]),
+      hold: random.chance(0.3),
+    };
+    if (roomId === 0) await moveIn();
+    else if (random.chance(0.3)) await visitor.ask("setRetention", rule, token);
+    else
+      await visitor.ask(
+        "send",
+        { roomId, body: `record ${turn}`, clientMessageId: `record ${turn}` },
+        token,
+      );
+  }
+}
