@@ -128,8 +128,11 @@ describe("the command line", () => {
         "init-pod",
       ];
       if (local.includes(command.name())) continue;
-      const flags = command.options.map((option) => option.long);
-      expect(flags, command.name()).toEqual(expect.arrayContaining(["--json", "--server"]));
+      const isGroup = command.options.length === 0 && command.commands.length > 0;
+      for (const one of isGroup ? command.commands : [command]) {
+        const flags = one.options.map((option) => option.long);
+        expect(flags, command.name()).toEqual(expect.arrayContaining(["--json", "--server"]));
+      }
     }
   });
 

@@ -52,3 +52,5 @@ export async function platformSha256(bytes: Uint8Array<ArrayBuffer>): Promise<Ui
   const { sha256 } = await import("@noble/hashes/sha2.js");
   return sha256(bytes);
 }
+
+export const isoDate = (ms: number): string => new Date(ms).toISOString();

@@ -1,8 +1,4 @@
-// The team's settings, how the instance is doing, and the directory's token.
-import { createReadStream } from "node:fs";
 import { newSecret } from "@parley/client";
-import { codeOf } from "@parley/platform/errors";
-import { UsageError } from "@parley/platform/usage-error";
 import { FactorRule, LIMITS } from "@parley/protocol";
 import { givenPath } from "@parley/server/config/paths";
 import { signedIn } from "../connect/kinds.ts";
@@ -12,7 +8,7 @@ import { wholeUnits } from "../framework/arguments.ts";
 import { argument, type Commands, group, option } from "../framework/entry.ts";
 import { printable, shortTime, size } from "../text/format.ts";
 import { typed } from "../text/json.ts";
-import { readUpTo } from "./file-transfer.ts";
+import { readFileUpTo } from "./file-transfer.ts";
 
 const RULES = {
   nobody: FactorRule.FACTOR_RULE_NOBODY,
@@ -26,7 +22,11 @@ export const commands: Commands = {
     help: "show the team's settings, or change them (admins)",
     takes: {
       name: option("--name <name>", "the team's name"),
-      logo: option("--logo <file>", 'a small PNG, JPEG or WebP; "" removes it').map(readLogo),
+      logo: option(
+        "--logo <file>",
+        'a small PNG, JPEG or WebP; "" removes it',
+        (path) => path && givenPath(path),
+      ).map(readLogo),
       meetingUrl: option(
         "--meeting-url <url>",
         'what the call button opens, such as https://meet.jit.si/{id}; "" removes it',
@@ -123,9 +123,5 @@ export const commands: Commands = {
 
 async function readLogo(path: string | undefined): Promise<Uint8Array | undefined> {
   if (!path) return path === "" ? new Uint8Array() : undefined;
-  return await readUpTo(createReadStream(givenPath(path)), LIMITS.avatarBytesMax).catch(
-    (cause: unknown) => {
-      throw new UsageError(`${path} can't be read (${codeOf(cause)}).`);
-    },
-  );
+  return await readFileUpTo(path, LIMITS.avatarBytesMax);
 }

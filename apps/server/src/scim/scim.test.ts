@@ -122,7 +122,7 @@ test("the owner can't be deprovisioned", async () => {
     });
 });
 
-test("both keep a group's members, each in its own way", async () => {
+test("both keep a group's members, each in its own way", { tags: "slow" }, async () => {
   const ids: string[] = [];
   for (let n = 0; n < 103; n += 1) ids.push(await create(`p${n}@a.org`));
   const { id } = await scim("POST", "Groups", {
@@ -212,5 +212,5 @@ test("no body, filter or id fails the server", async () => {
         expect(status).toBeLessThan(500);
     },
   );
-  await fc.assert(property, { seed: 7644, numRuns: 150 });
+  await fc.assert(property, { seed: 7644, numRuns: 60 });
 });

@@ -9,8 +9,6 @@ export const englishProblems = {
   wentWrong: "Something went wrong. Try again, or send this to your admin: {message}",
   givenUp: "The request was cancelled. Try again.",
 
-  /** Where the server knows more than a reason can tell. */
-  said: "{message}",
   invalid: "That didn't work: {message}",
   username: "Usernames can only contain letters, numbers, dots, underscores and hyphens.",
   password: "Use a password with at least {limit} characters.",
@@ -52,6 +50,13 @@ export const englishProblems = {
   lowerRole: "You can only do that to members with a lower role. Ask a room owner.",
   forAdmins: "Your role doesn't allow that. Ask the server's owner.",
   passwordsOff: "Only admins can use a password. Use single sign-on instead.",
+  forMembers: "Guests can't do that. Ask a member.",
+  archived: "This room is archived.",
+  announcements: "Only admins can post here. You can reply in threads.",
+  codeRequired: "Enter the code from your authenticator app.",
+  factorRequired: "Your team requires a second factor. Sign in again to add one.",
+  emailTaken: "Another account has this email address.",
+  groupGone: "That group no longer exists.",
   sealedHistory: "This room's owner left, so its earlier history stays private. Create a new room.",
   actionGone: "That button or command no longer works.",
   appAway: "The bot didn't answer. Try again later.",

@@ -1,6 +1,7 @@
 // What the console and the commands of admins share.
 import { type Account, type AuditEntry, ParleyError, type RequestOf } from "@parley/protocol";
 import type { ParleyClient } from "../client.ts";
+import { isoDate } from "../platform.ts";
 
 type Caller = Pick<ParleyClient, "call">;
 
@@ -113,7 +114,7 @@ export function auditCsvLine(entry: AuditEntry): string {
   const { id, atMs, actorId, actor, action, accountId, account, room, detail, remote } = entry;
   const cells = [
     id,
-    new Date(atMs).toISOString(),
+    isoDate(atMs),
     actorId,
     actor,
     action,
