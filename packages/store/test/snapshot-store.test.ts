@@ -1,4 +1,4 @@
-import { closeSync, existsSync, openSync, readdirSync, statSync, writeSync } from "node:fs";
+import { closeSync, existsSync, openSync, readdirSync, writeSync } from "node:fs";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
@@ -148,13 +148,14 @@ test("a full disk while a snapshot is made: it says so, leaves nothing, and the 
   expect((await chat.stateHash(0))?.appliedIndex).toBe(100);
 });
 
-/** Makes the bytes of one page in the middle of a file meaningless. */
+/** Makes the bytes of one page of messages meaningless. Just any page might be a free one. */
 function damagePage(path: string): void {
   const pageBytes = 4_096;
-  const pages = Math.floor(statSync(path).size / pageBytes);
-  expect(pages).toBeGreaterThan(20);
+  using db = new DatabaseSync(path, { readOnly: true });
+  const pages = db.prepare("SELECT pageno FROM dbstat WHERE name = 'messages'").all();
+  const page = Number(pages[pages.length >> 1]?.pageno);
   const fd = openSync(path, "r+");
-  writeSync(fd, new Uint8Array(pageBytes).fill(0xa5), 0, pageBytes, (pages >> 1) * pageBytes);
+  writeSync(fd, new Uint8Array(pageBytes).fill(0xa5), 0, pageBytes, (page - 1) * pageBytes);
   closeSync(fd);
 }
 
