@@ -301,6 +301,9 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
       await root("createBotToken", { botId, kind: 1, secret: SECRET + n });
     }
     await withLimitsReached(() => root("createBot", { name: "another" }));
+    // A webhook's name ends with its id.
+    await world.register(`ci-${world.log.lastIndex + 2}`);
+    await root("createWebhook", { roomId, name: "CI", secret: SECRET });
   },
   async "emoji are somebody else's, or too many"() {
     const { asRoot, root, ann } = await smallWorld();
@@ -308,9 +311,6 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     await withLimitsReached(() => root("addEmoji", ship));
     await asRoot("addEmoji", ship);
     await ann("addEmoji", ship);
-    // A webhook's name ends with its id.
-    await world.register(`ci-${world.log.lastIndex + 2}`);
-    await root("createWebhook", { roomId, name: "CI", secret: SECRET });
   },
   async "there is no provider and no mail, a room is archived, or a group names what is not there"() {
     const { roomId, asRoot, root, ann } = await smallWorld();

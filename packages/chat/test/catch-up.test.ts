@@ -91,7 +91,7 @@ class Subscriber {
   sidebar: unknown;
   activityRevision = 0;
   readonly profiles = new Map<number, unknown>();
-  readonly #gone = new Set<number>();
+  readonly #names = new Map<number, string>();
 
   constructor(accountId: number) {
     this.accountId = accountId;
@@ -215,8 +215,7 @@ class Subscriber {
       }
       case "accountChanged":
         this.profiles.set(it.value.id, [it.value.avatarVersion, it.value.status]);
-        if (!it.value.deleted) return;
-        this.#gone.add(it.value.id);
+        this.#names.set(it.value.id, it.value.deleted ? "deleted account" : it.value.username);
         for (const { messages } of this.rooms.values()) {
           for (const [seq, message] of messages) messages.set(seq, this.#named(message));
         }
@@ -248,7 +247,7 @@ class Subscriber {
   }
 
   #named(message: Message): Message {
-    return this.#gone.has(message.authorId) ? { ...message, author: "deleted account" } : message;
+    return { ...message, author: this.#names.get(message.authorId) ?? message.author };
   }
 
   #room(id: number): SeenRoom {

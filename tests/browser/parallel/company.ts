@@ -22,8 +22,6 @@ const press = (page: Page, name: string) =>
   page.getByRole("button", { name, exact: true }).last().click();
 const fill = (page: Page, label: string, text: string) =>
   page.getByLabel(label, { exact: true }).last().fill(text);
-const shot = async (page: Page, name: string) =>
-  void (process.env.SHOTS && (await page.screenshot({ path: `/tmp/shots/${name}.png` })));
 
 describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurrent: true }, () => {
   const stage = new Stage();
@@ -64,7 +62,6 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
         .setInputFiles({ name: "logo.svg", mimeType: "image/svg+xml", buffer: Buffer.from(LOGO) });
       await fill(boss, "Username", "boss");
       await fill(boss, "Password", PASSWORD);
-      await shot(boss, "setup");
       await press(boss, "Create team");
       expect(await boss.getByLabel("Invite link").inputValue()).toContain("/join#");
       await press(boss, "Open the chat");
@@ -74,7 +71,6 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
       await expect
         .poll(() => ada.locator("img").evaluate((it: HTMLImageElement) => it.naturalWidth))
         .toBe(120);
-      await shot(ada, "signin");
       await press(ada, "Continue with Acme ID");
       await atProvider(ada, "ada");
       await say(ada, "Hello from the provider");
@@ -109,7 +105,6 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
     await ada.goto(`${stage.originOf(2)}/device`);
     await fill(ada, "Code", login.stderr.trim().slice(-14));
     await hasNoViolations(ada);
-    await shot(ada, "device");
     await press(ada, "Confirm");
     await expect.poll(() => login.stdout).toContain("Signed in as ada.");
     await ada.goBack();
@@ -121,7 +116,6 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
       .getByLabel("Add pictures")
       .setInputFiles({ name: "Ship It.svg", mimeType: "image/svg+xml", buffer: Buffer.from(LOGO) });
     await boss.getByRole("img", { name: ":ship_it:" }).waitFor();
-    await shot(boss, "emoji1");
     await say(ada, "At 10:30:45 :ship_it: :unknown:");
     const pictures = ada.getByRole("log").getByRole("img", { name: ":ship_it:" });
     await pictures.hover();
@@ -130,7 +124,6 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
       .last()
       .click();
     await ada.getByRole("gridcell", { name: "ship_it" }).waitFor();
-    await shot(ada, "emoji2");
     await ada.getByRole("gridcell", { name: "ship_it" }).click();
     await ada.getByRole("button", { name: ":ship_it:, 1" }).getByRole("img").waitFor();
   });
@@ -141,13 +134,11 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
     await fill(boss, "Days to keep messages", "0.0001");
     await press(boss, "Save");
     await boss.getByText(/deleted now/).waitFor();
-    await shot(boss, "retention");
     await press(boss, "Delete old messages");
     await expect.poll(() => ada.getByText("Hello from the provider").count()).toBe(0);
     await press(boss, "Retention");
     await fill(boss, "Days to keep messages", "");
     await press(boss, "Save");
-    await shot(ada, "expired");
   });
 
   test("the console manages people, groups, rooms and calls", SLOW, async ({ expect }) => {
@@ -155,7 +146,6 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
     await press(boss, "Invite someone");
     await fill(boss, "Username", "gus");
     await boss.getByRole("switch").check();
-    await shot(boss, "invite");
     await press(boss, "Invite");
     await boss.getByLabel("Password link").press("Escape");
     await boss.getByRole("row", { name: /gus Guest Invited/ }).waitFor();
@@ -163,7 +153,6 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
     await press(boss, "New group");
     await fill(boss, "Name", "backend");
     await fill(boss, "Usernames", "@ada,\ngus");
-    await shot(boss, "group");
     await press(boss, "Save");
     await boss.getByRole("row", { name: /backend/ }).waitFor();
     await say(ada, "@backend, lunch?");
@@ -188,11 +177,9 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
     await boss.getByRole("switch", { name: /Only admins post/ }).check();
     await press(boss, "Save");
     await ada.getByText("Only admins post here.").waitFor();
-    await shot(ada, "room");
     for (const tab of ["Overview", "People", "Rooms", "Groups", "Settings", "Audit log"]) {
       await openTab(boss, tab);
       await hasNoViolations(boss, tab);
-      await shot(boss, tab);
     }
     const [download] = await Promise.all([
       boss.waitForEvent("download"),
@@ -213,7 +200,6 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
     async ({ expect }) => {
       await openAccount(boss, "Security");
       await press(boss, "Add second factor");
-      await shot(boss, "security");
       await press(boss, "Connect");
       await atProvider(boss, "chief");
       await fill(boss, "Password", PASSWORD);
@@ -237,7 +223,6 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
         "",
       );
       await hasNoViolations(first);
-      await shot(first, "factor");
       await fill(first, "Code", new TOTP({ secret }).generate());
       await press(first, "Sign in");
       const [recoveryCode = ""] = ((await first.locator(".factor pre").textContent()) ?? "").split(

@@ -133,6 +133,7 @@ export const PROBLEMS: Readonly<
     groups: "groups",
     blocks: "blocks",
     bots: "limit",
+    custom_emoji: "limit",
     outbox: "outbox",
   },
   ID_REUSED: "notAgain",
