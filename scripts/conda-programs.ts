@@ -52,4 +52,8 @@ export const SLACK_CLIENTS = new Environment("slack", ["gitea", "slack-sdk"], ["
 
 export const MAILPIT = new Environment("mailpit", ["mailpit"], ["mailpit"]);
 
-if (import.meta.main) for (const one of [KUBERNETES, SLACK_CLIENTS, MAILPIT]) one.install();
+export const MINIO = new Environment("minio", ["minio-server"], ["minio"]);
+
+if (import.meta.main) {
+  for (const one of [KUBERNETES, SLACK_CLIENTS, MAILPIT, MINIO]) one.install();
+}

@@ -9,6 +9,7 @@ import { StorageError } from "@parley/store";
 import { secretsOf } from "./access/given-secrets.ts";
 import { OPERATOR_TOKEN_FILE, readSecret, setupTokenPath } from "./access/secrets.ts";
 import { remainsAt } from "./backup/unfinished-restore.ts";
+import { filesBucket } from "./bucket/files-port.ts";
 import { browserProblem } from "./config/browsers.ts";
 import type { CheckFlags } from "./config/flags.ts";
 import { configOf, selfIn } from "./config/flags.ts";
@@ -111,6 +112,13 @@ export async function check(flags: CheckFlags): Promise<Findings> {
     const code = ExitCode.failure;
     problems.push(...found.problems.map((problem) => ({ message: `backup: ${problem}`, code })));
     warnings.push(...found.warnings.map((warning) => `backup: ${warning}`));
+  }
+  if (config.files !== undefined && nodes.some(({ isWitness }) => !isWitness)) {
+    await filesBucket(config.files)
+      .list("check/")
+      .catch(({ message }) =>
+        problems.push({ message: `files: ${message}`, code: ExitCode.failure }),
+      );
   }
   return { nodeIds: nodes.map(({ id }) => id), problems, warnings };
 }

@@ -1,6 +1,7 @@
 // Every route of the HTTP port. A new one is a file in http/routes/ and a line here.
 import { API_ROUTES } from "./api/routes.ts";
 import type { Route } from "./http/route.ts";
+import { attachment } from "./http/routes/attachment.ts";
 import { logo } from "./http/routes/logo.ts";
 import { page } from "./http/routes/page.ts";
 import { livez, metrics, readyz } from "./http/routes/probes.ts";
@@ -21,6 +22,7 @@ export const ROUTES = [
   ...MAIL_ROUTES,
   providerLogout,
   logo,
+  attachment,
   page,
 ] as const;
 

@@ -7,6 +7,7 @@ import { announceSetup, isProxied, setupTokenFor } from "./access/first-owner.ts
 import { secretsOf } from "./access/given-secrets.ts";
 import { operatorTokenHash, type SetupToken } from "./access/secrets.ts";
 import { refuseUnfinishedRestore } from "./backup/unfinished-restore.ts";
+import { filesBucket } from "./bucket/files-port.ts";
 import { formatAddress } from "./config/addresses.ts";
 import type { ClusterConfig, ServerNode } from "./config/load.ts";
 import { sharedSettings } from "./config/shared-settings.ts";
@@ -177,6 +178,7 @@ export class ParleyServer {
     const store = self.isWitness
       ? new WitnessStore(logStore)
       : new SqliteChatStore({ dbPath: self.dbPath, owner: logStore });
+    const warnings = new RareWarnings(logger, systemClock);
     const isOpen = () => this.#listeners.reachesBeyondLoopback || isProxied(self);
     return new ChatNode(
       {
@@ -207,6 +209,11 @@ export class ParleyServer {
         push: config.push && pushPort(config.push),
         provider,
         mail: this.#smtp,
+        bucket:
+          config.files &&
+          filesBucket(config.files, (problem) =>
+            warnings.warn("files", { event: "files" }, problem),
+          ),
         sealingSecret,
         transport,
         hasher: createPasswordHasher(),

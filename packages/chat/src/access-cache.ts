@@ -47,7 +47,14 @@ export class AccessCache {
   /** Blocked accounts, by their blocker. */
   readonly #blocked = new Map<number, ReadonlySet<number>>();
   readonly #featureMaps = new Map<string, Map<number, unknown>>();
-  #fileUse: FileUse = { bytes: 0, quotaBytes: LIMITS.fileQuotaBytesDefault };
+  #fileUse: FileUse = {
+    bytes: 0,
+    quotaBytes: LIMITS.fileQuotaBytesDefault,
+    bucketBytes: 0,
+    accountQuotaBytes: 0,
+    unswept: 0,
+    unremoved: 0,
+  };
   #ownerId = 0;
   #appliedIndex = 0;
   #stateVersion = STATE_VERSION_FIRST;

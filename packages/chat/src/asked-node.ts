@@ -25,6 +25,7 @@ export interface AskedNode {
   /** Each is undefined unless the configuration has it. */
   readonly provider: ProviderPort | undefined;
   readonly mail: MailPort | undefined;
+  readonly bucket: BucketPort | undefined;
   readonly secrets: Secrets;
   /** By account. */
   readonly pendingUploads: CountMap<number>;
@@ -173,6 +174,17 @@ export interface Claims {
 export interface MailPort {
   /** Rejects with MAIL_FAILED. */
   sendTest(address: string): Promise<void>;
+}
+
+/** Named objects outside the cluster. Its errors tell an operator what to do. */
+export interface BucketPort {
+  /** Such as s3://bucket/prefix/. */
+  readonly location: string;
+  put(name: string, bytes: Uint8Array): Promise<void>;
+  /** Undefined if the bucket is there, and the object is not. */
+  get(name: string): Promise<Uint8Array | undefined>;
+  list(prefix: string): Promise<readonly { readonly name: string; readonly bytes: number }[]>;
+  remove(name: string): Promise<void>;
 }
 
 export interface Secrets {

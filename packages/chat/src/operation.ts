@@ -129,7 +129,13 @@ type ReadRules<Request, R> = (Anybody | Permission) & {
     sessionId: number,
   ): Partial<R>;
   /** Adds what only the node knows, such as who is online. */
-  complete?(response: R, node: AskedNode, actor: Actor): void;
+  complete?(
+    response: R,
+    node: AskedNode,
+    actor: Actor,
+    request: Request,
+    caller: Caller,
+  ): void | Promise<void>;
 };
 
 export type AnyCommandRules = CommandRules<object, object> & { readonly response: Codec<object> };

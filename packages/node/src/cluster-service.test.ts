@@ -220,7 +220,7 @@ test("an operator, but no owner, makes somebody the owner, and the audit log has
 describe("P10: what changes the cluster, or holds all of it, takes an operator, whom the log names:", () => {
   type Change = Exclude<
     keyof typeof ClusterRpcs,
-    "status" | "watch" | "stateHash" | "backup" | "makeOwner"
+    "status" | "watch" | "stateHash" | "backup" | "makeOwner" | "moveFiles" | "checkFiles"
   >;
   // A method that is added to the proto is missing here until somebody says who may call it.
   const requests: Readonly<Record<Change, Uint8Array>> = {

@@ -1,7 +1,9 @@
 // What operators ask of a node: status, state hash, backups and membership changes.
 
 import { commandOf, NOBODY, STATE_VERSION_0_3_0 } from "@parley/chat";
+import type { Caller } from "@parley/chat/asked-node";
 import { denied, ensure, isId } from "@parley/chat/checks";
+import { storedPieces } from "@parley/chat/features/file-upkeep";
 import type { ChatService } from "@parley/chat/service/chat-service";
 import type { CallContext } from "@parley/chat/service/context";
 import { becomeCurrent } from "@parley/chat/service/freshness";
@@ -16,6 +18,8 @@ import {
   AddServerRequest,
   AddServerResponse,
   BackupRequest,
+  CheckFilesRequest,
+  CheckFilesResponse,
   CLIENT_FRAME_BOUNDS,
   type Decodable,
   DemoteServerRequest,
@@ -23,6 +27,8 @@ import {
   decodeUntrusted,
   LIMITS,
   MakeOwnerRequest,
+  MoveFilesRequest,
+  MoveFilesResponse,
   messageOf,
   ParleyError,
   PromoteServerRequest,
@@ -41,12 +47,16 @@ import {
   WatchRequest,
 } from "@parley/protocol";
 import { type SnapshotSource, streamBackup } from "./backup.ts";
+import { checkSomeFiles } from "./files/check.ts";
+import { Move } from "./files/move.ts";
 import type { Operators } from "./operators.ts";
 import { describeOperator, type Operator } from "./operators.ts";
 
 const WATCH_INTERVAL_MS = 1_000;
 const WATCHERS_MAX = 64;
 const ANSWER_MS = 300;
+/** After so long, a call that moves files reports back. */
+const MOVE_MS = 3_000;
 const SERVER_ID_MAX = 1_000_000;
 const ADDRESS = /^(\[[0-9A-Fa-f:.]{2,45}\]|[A-Za-z0-9._-]{1,253}):\d{1,5}$/;
 const RETRY_AFTER_MS = 1_000;
@@ -248,6 +258,44 @@ export class ClusterService {
     });
   }
 
+  async moveFiles(requestBytes: Uint8Array, context: CallContext): Promise<Uint8Array> {
+    const { afterFileId } = decode(MoveFilesRequest, requestBytes);
+    const { operators, chat, clock, isWitness } = this.#parts;
+    return await operators.perform("moveFiles", context, async (operator) => {
+      if (isWitness === true) throw witnessError();
+      const untilMs = clock.monotonicMs() + MOVE_MS;
+      const move = new Move(
+        chat.node,
+        this.#callerOf(context),
+        () => clock.monotonicMs() > untilMs,
+      );
+      const moved = await move.after(afterFileId);
+      if (afterFileId === 0 && moved.afterFileId > 0)
+        this.#audit(operator, "cluster.change", "moveFiles", context);
+      return MoveFilesResponse.encode(moved).finish();
+    });
+  }
+
+  /** Only for operators, since it may name private files. */
+  async checkFiles(requestBytes: Uint8Array, context: CallContext): Promise<Uint8Array> {
+    const request = decode(CheckFilesRequest, requestBytes);
+    const { operators, chat, isWitness } = this.#parts;
+    await operators.identify(context);
+    if (isWitness === true) throw witnessError();
+    const { bucket, reads } = chat.node;
+    const found = await checkSomeFiles(
+      bucket,
+      (wanted) => reads.ask(storedPieces, wanted, this.#callerOf(context)),
+      request,
+    );
+    return CheckFilesResponse.encode(found).finish();
+  }
+
+  #callerOf(context: CallContext): Caller {
+    const latestMs = this.#parts.clock.monotonicMs() + LIMITS.requestTimeoutMsMax;
+    return { ...context, identity: undefined, deadlineMs: Math.min(context.deadlineMs, latestMs) };
+  }
+
   /** Nothing waits for the entry, since operators must get through without a majority. */
   #audit(operator: Operator, action: string, detail: string, { remote }: CallContext): void {
     const { replica, clock } = this.#parts;
@@ -298,7 +346,18 @@ export class ClusterService {
   }
 
   #status(): Uint8Array {
-    return StatusResponse.encode(this.#parts.replica.status()).finish();
+    const { replica, chat } = this.#parts;
+    const { bytes, bucketBytes, quotaBytes } = replica.accessCache.fileUse;
+    const files =
+      bytes > 0
+        ? {
+            clusterBytes: bytes - bucketBytes,
+            bucketBytes,
+            quotaBytes,
+            hasBucket: chat.node.bucket !== undefined,
+          }
+        : undefined;
+    return StatusResponse.encode({ ...replica.status(), files }).finish();
   }
 
   #interval(): void {

@@ -20,7 +20,7 @@ export interface NodeConfig extends Omit<ClusterConfig, "stateVersion" | "record
 
 export interface NodePorts
   extends Omit<ClusterPorts, "machine" | "store">,
-    Pick<ServiceParts, "provider" | "mail" | "sealingSecret"> {
+    Pick<ServiceParts, "provider" | "mail" | "bucket" | "sealingSecret"> {
   readonly chatStore: ChatStore;
   readonly hasher: PasswordHasher;
   /** Undefined: push is turned off. */

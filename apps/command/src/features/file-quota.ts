@@ -8,7 +8,7 @@ import * as v from "valibot";
 import type { Connected } from "../connect/connection.ts";
 import { signedIn } from "../connect/kinds.ts";
 import { tellWhichCluster } from "../connect/servers.ts";
-import { type Commands, rest } from "../framework/entry.ts";
+import { type Commands, flag, rest } from "../framework/entry.ts";
 import { size } from "../text/format.ts";
 
 const QUOTA = bytes(LIMITS.fileQuotaBytesMin, LIMITS.fileQuotaBytesMax);
@@ -16,9 +16,17 @@ const QUOTA = bytes(LIMITS.fileQuotaBytesMin, LIMITS.fileQuotaBytesMax);
 export const commands: Commands = {
   "file-quota": signedIn({
     help: "show file storage use, or set its limit (admins)",
-    takes: { quota: rest("[size...]", "new limit, e.g. 20GB or 50 GiB").map(quotaOf) },
+    takes: {
+      quota: rest("[size...]", "new limit, e.g. 20GB or 50 GiB").map(quotaOf),
+      perAccount: flag("--per-account", "the limit of each account, instead of all files"),
+    },
     check: (flags) => flags.quota !== undefined && tellWhichCluster(flags),
-    async run({ quota }, { call, print }) {
+    async run({ quota, perAccount }, { call, print }) {
+      if (perAccount) {
+        if (quota !== undefined) await call("setAccountFileQuota", { bytes: quota });
+        const { fileBytesMax: bytes = LIMITS.fileBytesPerAccountMax } = await call("getAccount");
+        return print({ bytes }, `Each account can have ${size(bytes)} of files.`);
+      }
       const reply =
         quota === undefined ? await fileUse(call) : await call("setFileQuota", { bytes: quota });
       print(reply, `Files use ${size(reply.usedBytes)} of ${size(reply.bytes)}.`);

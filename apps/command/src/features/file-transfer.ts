@@ -2,19 +2,22 @@
 
 import { createHash, randomUUID } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { mkdir, writeFile } from "node:fs/promises";
+import { mkdir, open, rename, rm, stat, writeFile } from "node:fs/promises";
 import { join, parse } from "node:path";
 import { type Attachment, fileNameOf, type ParleyClient } from "@parley/client";
 import {
-  downloadFile,
-  type FileToUpload,
-  uploadFile,
+  contentOf,
+  downloadStream,
+  type StreamOptions,
+  uploadStream,
+  wholeBytesMaxOf,
   withoutCameraData,
 } from "@parley/client/files";
 import { codeOf } from "@parley/platform/errors";
 import { LIMITS, ParleyError } from "@parley/protocol";
 import type { Caller } from "../connect/connection.ts";
 import { messageOf } from "../connect/lookups.ts";
+import { withTransferLine } from "../text/transfer-line.ts";
 
 /** Files with the same name are numbered up to this. */
 const NAMESAKES_MAX = 1_000;
@@ -32,33 +35,77 @@ export async function readUpTo(input: AsyncIterable<Buffer>, bytesMax: number): 
 }
 
 export function readFileUpTo(path: string, bytesMax: number): Promise<Buffer> {
-  return readUpTo(createReadStream(path), bytesMax).catch((cause: unknown) => {
+  return readUpTo(createReadStream(path), bytesMax).catch(unreadable(path));
+}
+
+function unreadable(path: string) {
+  return (cause: unknown): never => {
     throw new ParleyError("INVALID_ARGUMENT", `${path} can't be read (${codeOf(cause)})`);
-  });
+  };
 }
 
-/** The same `key` and file give the same id. A retried message must name the same files (P2). */
-export function uploadOnce(
-  client: ParleyClient,
-  key: string,
-  file: Omit<FileToUpload, "clientFileId">,
-) {
-  const hash = createHash("sha256").update(key + fileNameOf(file.name));
-  return uploadFile(client, { ...file, clientFileId: hash.update(file.bytes).digest("base64url") });
+/** A retried message must name the same files (P2), so the id follows from its `key`. */
+export function fileIdOf(key: string, name: string, content: Uint8Array | string): string {
+  return createHash("sha256")
+    .update(key + fileNameOf(name))
+    .update(content)
+    .digest("base64url");
 }
 
-/** Rejects as `uploadFile` does, or with INVALID_ARGUMENT if the file can't be read. */
+/** Shows a transfer's progress. Ctrl+C lets it clean up before the program ends. */
+export async function watched<T>(label: string, transfer: (options: StreamOptions) => Promise<T>) {
+  const abort = new AbortController();
+  const cancel = () => abort.abort();
+  process.once("SIGINT", cancel);
+  try {
+    return await withTransferLine(label, (onProgress) =>
+      transfer({ onProgress, signal: abort.signal }),
+    );
+  } finally {
+    process.off("SIGINT", cancel);
+    if (abort.signal.aborted) process.kill(process.pid, "SIGINT");
+  }
+}
+
+/** Rejects as `uploadStream` does, or with INVALID_ARGUMENT if the file can't be read. */
 export async function uploadPath(
   client: ParleyClient,
   path: string,
-  { key = randomUUID(), keepsCameraData }: { key?: string; keepsCameraData: boolean },
+  {
+    key = randomUUID(),
+    keepsCameraData,
+    ...options
+  }: StreamOptions & { key?: string; keepsCameraData: boolean },
 ) {
-  const { fileBytesMax } = LIMITS;
-  const read = new Uint8Array(await readFileUpTo(path, fileBytesMax));
-  if (read.length > fileBytesMax)
-    throw new ParleyError("TOO_LARGE", `${path} is larger than ${fileBytesMax / 2 ** 20} MiB`);
-  const bytes = keepsCameraData ? read : withoutCameraData(read);
-  return uploadOnce(client, key, { name: path, bytes });
+  const { size, mtimeMs } = await stat(path).catch(unreadable(path));
+  // A pipe has no size, and a photo can only be cleaned as a whole.
+  if (size <= (keepsCameraData ? LIMITS.fileBytesMax : wholeBytesMaxOf(path))) {
+    const bytesMax = Math.max(size, LIMITS.fileBytesMax);
+    const whole = new Uint8Array(await readFileUpTo(path, bytesMax));
+    if (whole.length > bytesMax) {
+      throw new ParleyError(
+        "TOO_LARGE",
+        `${path} is larger than ${LIMITS.fileBytesMax / 2 ** 20} MiB, and has no fixed size. Save it to a file first.`,
+      );
+    }
+    const bytes = keepsCameraData ? whole : withoutCameraData(whole);
+    return await uploadStream(
+      client,
+      { clientFileId: fileIdOf(key, path, bytes), name: path, ...contentOf(new Blob([bytes])) },
+      options,
+    );
+  }
+  const file = await open(path).catch(unreadable(path));
+  const read = async (position: number, length: number) => {
+    const { buffer, bytesRead } = await file
+      .read({ buffer: Buffer.allocUnsafe(length), position })
+      .catch(unreadable(path));
+    return buffer.subarray(0, bytesRead);
+  };
+  const clientFileId = fileIdOf(key, path, `${size} ${mtimeMs}`);
+  return await uploadStream(client, { clientFileId, name: path, size, read }, options).finally(() =>
+    file.close(),
+  );
 }
 
 /** Rejects with FILE_NOT_FOUND where the message has none, or there is no such message. */
@@ -78,23 +125,30 @@ export async function saveFile(
   client: ParleyClient,
   attachment: Attachment,
   folder: string,
+  options?: StreamOptions,
 ): Promise<string> {
-  const bytes = await downloadFile(client, attachment);
+  // The file gets its name only when it is whole, and fits its hash.
+  const draft = join(folder, `parley-${randomUUID()}.part`);
   try {
     await mkdir(folder, { recursive: true });
+    await writeFile(draft, downloadStream(client, attachment, options), { flag: "wx" });
     // The sender chose the name, so it must not lead out of the folder.
-    return await writeNew(folder, fileNameOf(attachment.name), bytes);
+    const path = await reserveName(folder, fileNameOf(attachment.name));
+    await rename(draft, path);
+    return path;
   } catch (cause) {
+    await rm(draft).catch(() => {});
+    if (cause instanceof ParleyError) throw cause;
     throw new ParleyError("INVALID_ARGUMENT", `can't write to ${folder}: ${String(cause)}`);
   }
 }
 
-async function writeNew(folder: string, wanted: string, bytes: Uint8Array): Promise<string> {
+async function reserveName(folder: string, wanted: string): Promise<string> {
   const { name, ext } = parse(wanted === "." || wanted === ".." ? "file" : wanted);
   for (let at = 0; at < NAMESAKES_MAX; at += 1) {
     const path = join(folder, at === 0 ? `${name}${ext}` : `${name} (${at})${ext}`);
     try {
-      await writeFile(path, bytes, { flag: "wx" });
+      await writeFile(path, "", { flag: "wx" });
       return path;
     } catch (cause) {
       if (codeOf(cause) !== "EEXIST") throw cause;

@@ -6,7 +6,7 @@ import { type Commands, option } from "../framework/entry.ts";
 import { slash } from "../terminal/slash.ts";
 import { typedFolder } from "../terminal/typed-path.ts";
 import { printable } from "../text/format.ts";
-import { filesOf, saveFile } from "./file-transfer.ts";
+import { filesOf, saveFile, watched } from "./file-transfer.ts";
 
 export const commands: Commands = {
   save: inRoom({
@@ -18,7 +18,9 @@ export const commands: Commands = {
     async run({ seq, to }, { client, call, print, roomId }) {
       const files = await filesOf({ call }, roomId, seq);
       const paths: string[] = [];
-      for (const file of files) paths.push(await saveFile(client, file, to));
+      for (const file of files) {
+        paths.push(await watched("Downloading", (watch) => saveFile(client, file, to, watch)));
+      }
       print({ paths }, paths.map(printable));
     },
   }),

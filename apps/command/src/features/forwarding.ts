@@ -2,7 +2,7 @@
 
 import { randomUUID } from "node:crypto";
 import { asQuote, type OutboxFile, type ParleyClient } from "@parley/client";
-import { downloadFile, downloadPreview } from "@parley/client/files";
+import { downloadPreview, downloadRange, uploadStream } from "@parley/client/files";
 import { LIMITS, type Message, ParleyError } from "@parley/protocol";
 import type { Caller } from "../connect/connection.ts";
 import { inRoom } from "../connect/kinds.ts";
@@ -13,7 +13,7 @@ import { among, type Names } from "../terminal/completion.ts";
 import { slash, splitQuoted } from "../terminal/slash.ts";
 import { printable } from "../text/format.ts";
 import { roomTitle } from "../text/rooms.ts";
-import { uploadOnce } from "./file-transfer.ts";
+import { fileIdOf } from "./file-transfer.ts";
 import { ID, sendOne, textOf } from "./sending.ts";
 
 export const commands: Commands = {
@@ -73,10 +73,12 @@ async function forwardOf(
   }
   const files: OutboxFile[] = [];
   for (const file of message.attachments) {
-    const bytes = await downloadFile(client, file);
+    const read = (offset: number, length: number) =>
+      downloadRange(client, file.fileId, offset, length);
     const preview = file.previewSize > 0 ? await downloadPreview(client, file) : undefined;
     const key = `${clientMessageId}/${files.length}`;
-    files.push(await uploadOnce(client, key, { name: file.name, bytes, preview }));
+    const clientFileId = fileIdOf(key, file.name, file.sha256);
+    files.push(await uploadStream(client, { ...file, clientFileId, read, preview }));
   }
   return { body, files, clientMessageId };
 }

@@ -29,7 +29,7 @@ import { typedFile } from "../terminal/typed-path.ts";
 import { printable } from "../text/format.ts";
 import { type Due, dueOf, WHEN_HELP } from "../text/later.ts";
 import { absencesIn, roomTitle } from "../text/rooms.ts";
-import { uploadPath } from "./file-transfer.ts";
+import { uploadPath, watched } from "./file-transfer.ts";
 
 /** Lines of standard input that are being sent at once. */
 const IN_FLIGHT_MAX = 256;
@@ -78,7 +78,12 @@ export const commands: Commands = {
         const files: OutboxFile[] = [];
         for (const path of paths) {
           const key = `${clientMessageId}/${files.length}`;
-          files.push(await uploadPath(client, path, { key, keepsCameraData: flags.cameraData }));
+          const wanted = { key, keepsCameraData: flags.cameraData };
+          files.push(
+            await watched("Uploading", (watch) =>
+              uploadPath(client, path, { ...wanted, ...watch }),
+            ),
+          );
         }
         if (due !== undefined) {
           const clientFileIds = files.map(({ clientFileId }) => clientFileId);

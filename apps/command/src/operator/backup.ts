@@ -1,6 +1,7 @@
 // Backing up, restoring and verifying the chat.
 import { setTimeout as delay } from "node:timers/promises";
 import type { ServiceError } from "@grpc/grpc-js";
+import { reasonOf } from "@parley/platform/errors";
 import { ExitCode } from "@parley/platform/exit-codes";
 import { writePrivately } from "@parley/platform/files";
 import { UsageError } from "@parley/platform/usage-error";
@@ -28,6 +29,7 @@ import {
 import { loadJson, printer } from "../text/json.ts";
 import { printLines } from "../text/lines.ts";
 import { FileTarget, outputTarget } from "./backup-target.ts";
+import { bucketLines, checkBucket } from "./files.ts";
 import { type Asked, asked, bestStatus } from "./status.ts";
 
 /** Nodes keep the state hash at multiples of this revision. */
@@ -45,15 +47,25 @@ export const commands: Commands = {
     takes: { file: argument("<file>", "file to write (- for standard output)", givenPath) },
     async run({ file, ...flags }) {
       const from = asked(flags);
-      const source = backupSource(from.servers, await bestStatus(from));
+      const status = await bestStatus(from);
+      const source = backupSource(from.servers, status);
       if (source === undefined) throw new ParleyError("NOT_READY", "Can't reach any node.");
       const isPiped = file === "-";
       const target = isPiped ? outputTarget() : new FileTarget(file);
       const { revision, bytes, clusterId, stateHash } = await fetchBackup(source, from, target);
+      const bucket = await checkBucket(from, status, false).catch(warnOfUnchecked);
       const line = flags.json
-        ? (await loadJson())({ file, revision, bytes, clusterId, stateHash })
+        ? (await loadJson())({
+            file,
+            revision,
+            bytes,
+            clusterId,
+            stateHash,
+            ...(bucket && { bucket }),
+          })
         : `${isPiped ? "standard output" : file}: everything up to revision ${revision}, ${bytes} bytes, from ${source}`;
-      printLines([line], isPiped ? process.stderr : process.stdout);
+      const notes = flags.json ? [] : bucketLines(bucket, ", not in the backup");
+      printLines([line, ...notes], isPiped ? process.stderr : process.stdout);
     },
   }),
 
@@ -110,17 +122,21 @@ export const commands: Commands = {
     },
     async run({ file, config, id, identity, insecure }) {
       const { loadConfig } = await import("@parley/server/config/load");
-      const { nodes, backup } = loadConfig(config, { insecure });
+      const { nodes, backup, files } = loadConfig(config, { insecure });
       const chosen = id === undefined ? nodes : nodes.filter((node) => node.id === id);
       if (chosen.length === 0) throw new UsageError(`${config} has no node ${id}.`);
       writePrivately();
-      const { restore } = await import("@parley/server/backup/restore");
+      const { restore, checkRestoredFiles } = await import("@parley/server/backup/restore");
       const wanted = { from: file, identity, access: backup, warn };
       const { revision, location } = await restore(wanted, chosen);
+      const bucket = await checkRestoredFiles(chosen, files).catch(warnOfUnchecked);
       const others = nodes.filter((node) => !chosen.includes(node));
       printLines([
         location !== file && `the newest backup is ${location}`,
         `restored ${namesOf(chosen)} to revision ${revision}`,
+        ...bucketLines(bucket),
+        Boolean(bucket?.files) &&
+          "They stay in the old cluster's folder, where the new one deletes nothing. Unless this is a trial, run `parley files move` later.",
         others.length > 0
           ? `Restore ${namesOf(others)} from the same file on their own machines, then start all nodes.`
           : "Start all nodes to form the new cluster. Clients will reload their history.",
@@ -132,11 +148,19 @@ export const commands: Commands = {
 
   verify: asOperator({
     help: "check that all running nodes have the same state",
-    takes: { deep: flag("--deep", "also recompute each node's hash from its tables") },
+    takes: {
+      deep: flag(
+        "--deep",
+        "also recompute each node's hash from its tables, and read the files in a bucket",
+      ),
+    },
     async run(flags) {
-      const { revision, nodes } = await compareHashes(asked(flags), flags.deep);
+      const from = asked(flags);
+      const { revision, nodes } = await compareHashes(from, flags.deep);
+      const bucket = flags.deep ? await checkBucket(from, await bestStatus(from), true) : undefined;
       const equal = new Set(nodes.map(({ hash }) => hash)).size === 1;
-      const sound = equal && nodes.every(({ isSound }) => isSound !== false);
+      const sound =
+        equal && nodes.every(({ isSound }) => isSound !== false) && !bucket?.problems.length;
       const lines = nodes.map(({ node, hash, isSound }) => {
         const tables = flags.deep ? `   tables: ${isSound ? "sound" : "DAMAGED"}` : "";
         return `n${node}   ${hash}${tables}`;
@@ -144,7 +168,12 @@ export const commands: Commands = {
       const verdict = equal ? `all ${nodes.length} nodes hold the same state` : "the nodes DIFFER";
       // Scripts know `isSound` by this name, so it must not become snake case.
       const print = printer(flags.json, JSON.stringify);
-      print({ revision, equal, sound, nodes }, lines, `${verdict} at revision ${revision}`);
+      print(
+        { revision, equal, sound, nodes, bucket },
+        lines,
+        `${verdict} at revision ${revision}`,
+        bucketLines(bucket),
+      );
       if (!sound) process.exitCode = ExitCode.failure;
     },
   }),
@@ -152,6 +181,11 @@ export const commands: Commands = {
 
 function warn(message: string): void {
   printLines([`parley: ${message}`], process.stderr);
+}
+
+/** The chat itself is saved or restored all the same. */
+function warnOfUnchecked(cause: unknown): undefined {
+  warn(`The backup names files in a bucket, which could not be checked: ${reasonOf(cause)}`);
 }
 
 function namesOf(nodes: readonly { readonly id: number }[]): string {

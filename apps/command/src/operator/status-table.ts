@@ -155,7 +155,31 @@ export function statusLines(status: StatusResponse, { withHttp = true } = {}): r
     ...clockLines(status),
     ...upgradeLines(status),
     ...backupLines(status),
+    ...fileLines(status),
     ...(status.joint ? [pc.yellow("a membership change is in progress")] : []),
     ...formatTable(members, columns),
+  ];
+}
+
+/** Every snapshot and backup copies the files in the cluster, which from here on takes minutes. */
+const BUCKET_DUE_BYTES = 4 * 2 ** 30;
+const BUCKET_DUE_SHARE = 0.8;
+
+function fileLines({ files }: StatusResponse): string[] {
+  if (files === undefined) return [];
+  const { clusterBytes, bucketBytes, quotaBytes, hasBucket } = files;
+  const inCluster = `${size(clusterBytes)} in the cluster`;
+  if (hasBucket) {
+    const rest =
+      clusterBytes > 0 ? `, and ${inCluster}, which \`parley files move\` takes there` : "";
+    return [`files: ${size(bucketBytes)} in the bucket${rest}`];
+  }
+  if (bucketBytes > 0)
+    return [pc.red(`files: ${size(bucketBytes)} are in a bucket, but files.bucket isn't set`)];
+  if (clusterBytes < Math.min(BUCKET_DUE_BYTES, quotaBytes * BUCKET_DUE_SHARE)) return [];
+  return [
+    pc.yellow(
+      `files: ${inCluster}, of ${size(quotaBytes)} allowed. For more, set files.bucket and run \`parley files move\``,
+    ),
   ];
 }

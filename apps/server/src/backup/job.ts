@@ -1,10 +1,12 @@
 // Makes one backup in each period, on the node that the runner chooses, and deletes the oldest.
 // Two nodes that can't hear each other may both make one, which does no harm.
 import { createHash } from "node:crypto";
+import { storedPieces } from "@parley/chat/features/file-upkeep";
 import type { Clock, Logger } from "@parley/cluster";
 import type { Run, ScheduledJob } from "@parley/jobs/job";
 import type { Board } from "@parley/jobs/ports";
 import type { BackupSource } from "@parley/node";
+import { checkAllFiles, checkSomeFiles } from "@parley/node/files/check";
 import type { ChatJobHost, JobFactory } from "@parley/node/job-host";
 import { reasonOf } from "@parley/platform/errors";
 import type { BackupHead } from "@parley/protocol";
@@ -47,6 +49,7 @@ class BackupJob implements ScheduledJob {
   readonly #source: BackupSource;
   readonly #clock: Clock;
   readonly #logger: Logger;
+  readonly #host: ChatJobHost;
   #hasSeenVersions = false;
 
   constructor(config: BackupConfig, dbPath: string, host: ChatJobHost) {
@@ -59,6 +62,7 @@ class BackupJob implements ScheduledJob {
     this.#config = config;
     this.#dbPath = dbPath;
     this.#source = host.backups;
+    this.#host = host;
     this.#clock = host.clock;
     this.#logger = host.logger;
   }
@@ -84,6 +88,27 @@ class BackupJob implements ScheduledJob {
     await this.#prune(run, place, surplusOf(made, earlier, this.#config.keep)).catch((cause) => {
       run.complain(`the backup is safe, but old ones can't be deleted: ${reasonOf(cause)}`);
     });
+    await this.#checkFiles(run).catch((cause) => {
+      run.complain(`the backup is safe, but not the files that it names: ${reasonOf(cause)}`);
+    });
+  }
+
+  async #checkFiles(run: Run): Promise<void> {
+    const host = this.#host;
+    if (host.accessCache.fileUse.bucketBytes === 0) return;
+    const { files, location, problems } = await checkAllFiles((request) => {
+      run.signal.throwIfAborted();
+      run.progress();
+      return checkSomeFiles(host.node.bucket, (wanted) => host.ask(storedPieces, wanted), request);
+    });
+    if (problems.length > 0)
+      throw new Error(
+        `${location} lacks ${problems.length} of ${files}. \`parley verify --deep\` lists them.`,
+      );
+    this.#logger.info(
+      { event: "backup", files },
+      `the backup doesn't hold the files in ${location}, which are all there`,
+    );
   }
 
   /** Lists this cluster's backups. So it is the destination that remembers them across restarts. */

@@ -2,10 +2,13 @@
 import { constants, copyFileSync, renameSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { checkAllFiles, checkSomeFiles } from "@parley/node/files/check";
 import { codeOf } from "@parley/platform/errors";
 import { StorageError } from "@parley/store";
-import { restoreNode, restoreWitness } from "@parley/store/restore";
+import { restoredPieces, restoreNode, restoreWitness } from "@parley/store/restore";
+import { filesBucket } from "../bucket/files-port.ts";
 import type { ServerNode } from "../config/load.ts";
+import type { FilesConfig } from "../config/schema.ts";
 import { type OpenBackup, verifyRest } from "./backup-file.ts";
 import { decrypterFor } from "./encryption.ts";
 import { writeOrigin } from "./origin.ts";
@@ -42,6 +45,15 @@ export async function restore(
   } finally {
     for (const place of places.keys()) place.close();
   }
+}
+
+/** Whether the bucket has the files that the restored nodes name. Witnesses name none. */
+export function checkRestoredFiles(nodes: readonly Place[], config: FilesConfig | undefined) {
+  const node = nodes.find(({ isWitness }) => !isWitness);
+  const bucket = config && filesBucket(config);
+  return checkAllFiles((request) =>
+    checkSomeFiles(bucket, (wanted) => (node ? restoredPieces(node.dbPath, wanted) : []), request),
+  );
 }
 
 async function fill(drafts: readonly Place[], backup: OpenBackup): Promise<void> {

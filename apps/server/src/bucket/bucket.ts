@@ -156,6 +156,25 @@ export class Bucket {
     }
   }
 
+  /** A small object, in one request. */
+  put(name: string, bytes: Uint8Array): Promise<void> {
+    const md5 = createHash("md5").update(bytes).digest("base64");
+    return this.#putWhole(this.#prefix + name, bytes, { "content-md5": md5 } as AWSHeaders);
+  }
+
+  /** A small object, in one request. Undefined if the bucket has none of that name. */
+  get(name: string): Promise<Uint8Array | undefined> {
+    return this.#ask("s3:GetObject", async (s3) => {
+      try {
+        return await (await s3.getObjectRaw(this.#prefix + name)).bytes();
+      } catch (error) {
+        const cause = rootOf(error);
+        if (cause instanceof Refusal && cause.message === "404 NoSuchKey") return undefined;
+        throw error;
+      }
+    });
+  }
+
   #putWhole(key: string, bytes: Uint8Array, checksum: AWSHeaders): Promise<void> {
     return this.#ask("s3:PutObject", async (s3) => {
       await s3.putObject(key, bytes, undefined, undefined, checksum);

@@ -22,6 +22,7 @@ import { pathIn, strayWarning } from "./paths.ts";
 import {
   type BackupConfig,
   type ConfigFile,
+  type FilesConfig,
   fileSchema,
   joiningFileSchema,
   type LogLevel,
@@ -84,6 +85,8 @@ export interface ClusterConfig {
   readonly metricsFor: Networks | undefined;
   /** Its paths are absolute, and its times in seconds. */
   readonly backup: BackupConfig | undefined;
+  /** Undefined: files stay in the cluster. */
+  readonly files: (FilesConfig & { readonly keepDeletedMs: number }) | undefined;
   /** The same holds for these two. */
   readonly signOn: SignOnConfig | undefined;
   readonly mail: MailConfig | undefined;
@@ -153,6 +156,18 @@ function backupIn(folder: string, backup: BackupConfig): BackupConfig {
     ...backup,
     to: to.startsWith("s3://") ? to : pathIn(folder, to),
     credentials_file: file && pathIn(folder, file),
+  };
+}
+
+function filesIn(folder: string, { files, backup }: ConfigFile): ClusterConfig["files"] {
+  if (files === undefined) return undefined;
+  // Within the minute, every piece that was on its way has arrived.
+  const keptSeconds = files.keep_deleted ?? 60 + (backup ? (backup.keep + 1) * backup.every : 0);
+  const { credentials_file: file } = files;
+  return {
+    ...files,
+    credentials_file: file && pathIn(folder, file),
+    keepDeletedMs: keptSeconds * 1_000,
   };
 }
 
@@ -294,6 +309,7 @@ function parse(file: string, text: string, options: ParseOptions): ClusterConfig
     connectionsMax: parsed.limits?.connections_max ?? CONNECTIONS_MAX_DEFAULT,
     proxies: new Networks([...LOOPBACK, ...(parsed.http?.trusted_proxies ?? [])]),
     metricsFor: parsed.http?.metrics_for && new Networks(parsed.http.metrics_for),
+    files: filesIn(dirname(file), parsed),
     backup: parsed.backup && backupIn(dirname(file), parsed.backup),
     ...companyIn(dirname(file), parsed),
     push: pushOf(parsed),

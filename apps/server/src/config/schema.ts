@@ -135,6 +135,49 @@ function endpointIn(value: unknown): string | undefined {
   return originIn(value) ?? originIn(origin)?.concat(path);
 }
 
+const bucketAccess = {
+  endpoint: v.optional(
+    about(
+      written(endpointIn, "an address such as https://s3.example.org"),
+      "The S3 service.",
+      "from the environment, or AWS",
+    ),
+  ),
+  region: v.optional(
+    about(
+      text("a region such as eu-west-1"),
+      "The bucket's region.",
+      "from the environment, or us-east-1",
+    ),
+  ),
+  credentials_file: v.optional(
+    about(
+      text("a path"),
+      "A file with the bucket's keys.",
+      "the environment, or ~/.aws/credentials",
+    ),
+  ),
+};
+
+const files = section({
+  bucket: about(
+    written(
+      (value) => (String(value).startsWith("s3://") ? destinationIn(value) : undefined),
+      "s3://bucket/prefix made of letters, digits and ._-",
+    ),
+    "Where new files go, instead of the cluster.",
+  ),
+  keep_deleted: v.optional(
+    about(
+      seconds(1, 3_660 * 86_400),
+      "How long the bucket keeps a deleted file, for the backups that name it.",
+      "as long as scheduled backups are kept, or else a minute",
+    ),
+  ),
+  ...bucketAccess,
+});
+export type FilesConfig = v.InferOutput<typeof files>;
+
 const backupSettings = section({
   to: about(
     written(destinationIn, "a folder, or s3://bucket/prefix made of letters, digits and ._-"),
@@ -158,27 +201,7 @@ const backupSettings = section({
       "no encryption",
     ),
   ),
-  endpoint: v.optional(
-    about(
-      written(endpointIn, "an address such as https://s3.example.org"),
-      "The S3 service.",
-      "from the environment, or AWS",
-    ),
-  ),
-  region: v.optional(
-    about(
-      text("a region such as eu-west-1"),
-      "The bucket's region.",
-      "from the environment, or us-east-1",
-    ),
-  ),
-  credentials_file: v.optional(
-    about(
-      text("a path"),
-      "A file with the bucket's keys.",
-      "the environment, or ~/.aws/credentials",
-    ),
-  ),
+  ...bucketAccess,
 });
 /** Once `to` is an absolute path, nobody could tell that it said `host:/folder`. */
 const backup = v.pipe(
@@ -341,6 +364,7 @@ const entries = {
     ),
   }),
   backup: v.optional(backup),
+  files: v.optional(files),
   sign_on: v.optional(signOnSettings),
   mail: v.optional(mailSettings),
   sealing_secret_file: v.optional(

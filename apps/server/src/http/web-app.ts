@@ -114,11 +114,14 @@ export class WebApp {
 }
 
 function policyFor(connectSources: readonly string[]): string {
+  const members = ["'self'", ...connectSources.filter((one) => one.startsWith("http"))].join(" ");
   return [
     "default-src 'none'",
     "script-src 'self'",
     "style-src 'self'",
     "img-src 'self' blob:",
+    `media-src ${members}`,
+    `frame-src ${members}`,
     "font-src 'self'",
     "manifest-src 'self'",
     "worker-src 'self'",

@@ -14,7 +14,7 @@ import { ACCOUNTS, type AccountRow, REQUESTS } from "../state/tables.ts";
 import { accountChangedEvent, accountView } from "../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, cleanUsername, LINES, validateDisplayName } from "../text.ts";
-import { FILE_BYTES_OF_ACCOUNT } from "./file-store.ts";
+import { accountQuotaOf, FILE_BYTES_OF_ACCOUNT } from "./file-store.ts";
 import { exitRoom } from "./membership.ts";
 import { checkPasswordUnchanged, refuseOversizedPassword } from "./sign-ins.ts";
 
@@ -114,7 +114,9 @@ const getAccount = read("getAccount", {
   },
   complete(response, node, actor) {
     node.markOnline([response.account]);
-    if (!administers(response.account) || response.account?.id !== actor.accountId) return;
+    if (response.account?.id !== actor.accountId) return;
+    response.fileBytesMax = accountQuotaOf(node.accessCache.fileUse, node.accessCache.stateVersion);
+    if (!administers(response.account)) return;
     response.allFileBytes = node.accessCache.fileUse.bytes;
     response.allFileBytesMax = node.accessCache.fileUse.quotaBytes;
   },

@@ -1,57 +1,43 @@
-// Files are uploaded in chunks, then attached to one message. They are part of the state, so a
-// message never names a file that a majority lacks.
+// Files are uploaded first, and then attached to one message. So a message never names a file
+// whose bytes are not yet with a majority, or in the bucket.
 import {
   AttachmentList,
-  joinBytes,
   LIMITS,
   ParleyError,
   type SendCommand,
   type UploadCommand,
 } from "@parley/protocol";
 import { equalBytes, NO_BYTES } from "../bytes.ts";
-import { ensure, isId, isWhole, limitReached, tooLarge } from "../checks.ts";
+import { ensure, isId, isWhole, tooLarge } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { impersonal, keptAfterAccount } from "../feature.ts";
-import { read, write } from "../operation.ts";
+import { write } from "../operation.ts";
 import { VERSIONS_0_1_0 } from "../releases/0.1.0.ts";
-import { STATE_VERSION_0_2_0_EARLY } from "../releases/0.2.0.ts";
-import { type Connection, query, scalar } from "../sql/database.ts";
-import { canSeeMessage } from "../state/access.ts";
+import { type Connection, scalar } from "../sql/database.ts";
 import type { ApplyContext, Rows } from "../state/context.ts";
 import type { AccountRow, MessageRow } from "../state/tables.ts";
 import { checkLine, LINES, validateFileName } from "../text.ts";
+import { DOWNLOAD_OPERATIONS } from "./downloads.ts";
+import { inFlight, QUOTA_OPERATIONS, reserveFile } from "./file-quotas.ts";
 import {
-  chargeOf,
-  FILE_BYTES_OF_ACCOUNT,
+  BUCKET_FILES,
+  BY_CLIENT_ID,
   FILE_CHUNKS,
+  FILE_PIECES,
   FILE_QUOTA,
+  FILE_SETTINGS,
   FILES,
   type FileRow,
   fileStoreOf,
+  folderOf,
 } from "./file-store.ts";
+import { UPKEEP_OPERATIONS } from "./file-upkeep.ts";
+import { UPLOAD_OPERATIONS } from "./uploads.ts";
 
-/** Chunks in flight on one node: 4 MiB. An uploader only sees a slower upload (P11). */
-const UPLOADS_PENDING_MAX = 64;
-/** Beyond that, so many accounts may have one each. So no single one takes all places. */
-const UPLOADERS_MAX = 64;
-const UPLOAD_RETRY_MS = 50;
-const CHUNKS_PER_DOWNLOAD = LIMITS.downloadBytesMax / LIMITS.fileChunkBytesMax;
-
-const BY_CLIENT_ID = FILES.where("account_id = ? AND client_file_id = ?");
 const OF_MESSAGE = FILES.where("message_id > 0 AND room_id = ? AND message_id = ?");
 const OF_ROOM = FILES.where("message_id > 0 AND room_id = ?");
 const UNSENT = FILES.where("message_id = 0 AND dropped = 0 AND account_id = ?");
-const LOOSE = FILES.where("message_id = 0 AND dropped = 0 AND account_id = ? AND room_id = 0");
 const NAME = scalar<string>("SELECT name FROM files WHERE account_id = ? AND client_file_id = ?");
-const ATTACHED = query<[roomId: number, size: number, seq: number]>(
-  `SELECT f.room_id, f.size, m.seq FROM files f JOIN messages m ON m.id = f.message_id
-   WHERE f.id = ? AND f.dropped = 0`,
-);
-const PREVIEW = scalar<Uint8Array | null>("SELECT preview FROM files WHERE id = ?");
-const CHUNKS_FROM = FILE_CHUNKS.where(
-  `file_id = ?1 AND at >= (SELECT max(at) FROM file_chunks WHERE file_id = ?1 AND at <= ?2)
-   ORDER BY at LIMIT ?3`,
-);
 
 /** A chunk that is not the next one changes nothing. The answer says where to go on. */
 const upload = write("upload", {
@@ -59,16 +45,8 @@ const upload = write("upload", {
   isRateLimited: true,
   serve(node, request, caller, actor) {
     const command = node.command("upload", request, actor);
-    const { pendingUploads: pending } = node;
-    const hasSparePlace = !pending.has(actor.accountId) && pending.size < UPLOADERS_MAX;
-    if (!hasSparePlace && [...pending.values()].reduce((x, y) => x + y, 0) >= UPLOADS_PENDING_MAX) {
-      throw new ParleyError("RATE_LIMITED", "too many uploads in progress on this node", {
-        retryAfterMs: UPLOAD_RETRY_MS,
-      });
-    }
-    const submitted = node.submit(command, caller).then(({ response }) => response);
-    pending.add(actor.accountId, 1);
-    return submitted.finally(() => pending.add(actor.accountId, -1));
+    const submit = () => node.submit(command, caller).then(({ response }) => response);
+    return inFlight(node, actor.accountId, submit);
   },
   normalise: (draft) => ({ ...draft, name: validateFileName(draft.name) }),
   normalised: LINES.fileName.what,
@@ -97,6 +75,7 @@ const upload = write("upload", {
     }
     if (file.dropped) throw new ParleyError("FILE_NOT_FOUND", "The file was deleted.");
     if (offset !== file.received) return { received: file.received };
+    ensure(folderOf(db, file.id) === "", "Continue this file with UploadPiece.");
     const received = offset + data.length;
     db.insert(FILE_CHUNKS, { id: revision, fileId: file.id, at: offset, data });
     db.update(FILES, file, { received, preview: preview.length > 0 ? preview : null });
@@ -105,86 +84,9 @@ const upload = write("upload", {
 });
 
 function begin(context: ApplyContext, account: AccountRow, command: UploadCommand): FileRow {
-  const { state, db, revision, ageMs } = context;
-  const files = fileStoreOf(state);
-  if (command.offset > 0)
-    throw new ParleyError("FILE_NOT_FOUND", "The upload expired. Upload the file again.");
-  const charge = chargeOf(command.size);
-  for (const old of db.all(LOOSE, account.id)) {
-    if (old.createdAtMs + LIMITS.unsentFileTtlMs < ageMs) files.drop(context, [old]);
-  }
-  if (db.all(LOOSE, account.id).length >= LIMITS.unsentFilesPerAccountMax) {
-    throw limitReached(
-      `You can have at most ${LIMITS.unsentFilesPerAccountMax} unsent files. Send some first.`,
-      "unsent_files",
-      LIMITS.unsentFilesPerAccountMax,
-    );
-  }
-  if (db.number(FILE_BYTES_OF_ACCOUNT, account.id) + charge > LIMITS.fileBytesPerAccountMax) {
-    const mebibytes = LIMITS.fileBytesPerAccountMax / 1024 / 1024;
-    throw limitReached(
-      `Your files would exceed ${mebibytes} MiB. Delete messages with files first.`,
-      "own_files",
-      LIMITS.fileBytesPerAccountMax,
-    );
-  }
-  const { bytes, quotaBytes } = files.use;
-  if (bytes + charge > quotaBytes) {
-    const gibibytes = Number((quotaBytes / 2 ** 30).toFixed(2));
-    throw limitReached(
-      `File storage is full (${gibibytes} GiB). Ask the instance owner to allow more, or delete messages with files.`,
-      "all_files",
-      quotaBytes,
-    );
-  }
-  const file: FileRow = {
-    ...FILES.blank,
-    id: revision,
-    accountId: account.id,
-    clientFileId: command.clientFileId,
-    name: command.name,
-    size: command.size,
-    sha256: command.sha256,
-    createdAtMs: ageMs,
-  };
-  files.add(context, file);
-  return file;
+  if (command.offset === 0) return reserveFile(context, account, command, "cluster");
+  throw new ParleyError("FILE_NOT_FOUND", "The upload expired. Upload the file again.");
 }
-
-/** Files that exist stay, even above the new quota. */
-const setFileQuota = write("setFileQuota", {
-  since: STATE_VERSION_0_2_0_EARLY,
-  check({ bytes }) {
-    const { fileQuotaBytesMin: min, fileQuotaBytesMax: max } = LIMITS;
-    ensure(isWhole(bytes, max) && bytes >= min, `The file quota must be ${min}–${max} bytes.`);
-  },
-  retryKey: ({ bytes }) => [bytes],
-  by: "admin",
-  action: "set the file quota",
-  audit: ({ bytes }) => ({ action: "settings.file_quota", detail: `${bytes} bytes` }),
-  apply(context, _owner, { bytes }) {
-    const files = fileStoreOf(context.state);
-    files.setQuota(context, bytes);
-    return { bytes, usedBytes: files.use.bytes };
-  },
-});
-
-/** Returns whole chunks, so a file uploaded in small ones is read in small ones. */
-const download = read("download", {
-  answer(context, account, { fileId, offset, preview }) {
-    const { db } = context;
-    const [roomId, size, seq] = db.get(ATTACHED, fileId) ?? [0, 0, 0];
-    if (!canSeeMessage(context, roomId, seq, account))
-      throw new ParleyError("FILE_NOT_FOUND", "There is no such file.");
-    if (preview) {
-      const whole = db.get(PREVIEW, fileId) ?? NO_BYTES;
-      return { data: whole.subarray(offset), size: whole.length };
-    }
-    const chunks = offset < size ? db.all(CHUNKS_FROM, fileId, offset, CHUNKS_PER_DOWNLOAD) : [];
-    const parts = chunks.map(({ at, data }) => data.subarray(Math.max(0, offset - at)));
-    return { data: joinBytes(parts), size };
-  },
-});
 
 export function checkFileIds(ids: readonly string[]): void {
   const { filesPerMessageMax: max } = LIMITS;
@@ -262,16 +164,25 @@ function dropFiles(context: ApplyContext, files: readonly FileRow[]): void {
 }
 
 export const FILES_FEATURE: Feature = {
-  operations: [upload, setFileQuota, download],
+  operations: [
+    upload,
+    ...UPLOAD_OPERATIONS,
+    ...DOWNLOAD_OPERATIONS,
+    ...QUOTA_OPERATIONS,
+    ...UPKEEP_OPERATIONS,
+  ],
   tables: [
     keptAfterAccount(FILES, "Attached files stay with their messages. Unsent ones are dropped."),
     keptAfterAccount(FILE_CHUNKS, "They share the fate of their file."),
+    keptAfterAccount(FILE_PIECES, "They share the fate of their file."),
+    keptAfterAccount(BUCKET_FILES, "They share the fate of their file."),
     impersonal(FILE_QUOTA),
+    impersonal(FILE_SETTINGS),
   ],
   cached: (state) => [{ kind: "files", ...fileStoreOf(state).use }],
   timer(state) {
     const files = fileStoreOf(state);
-    return () => files.sweep();
+    return (context) => files.sweep(context);
   },
   onAccountDeleted: (context, { id }) => dropFiles(context, context.db.all(UNSENT, id)),
   // Nobody could delete a deleted room's files, and they would count against their senders.

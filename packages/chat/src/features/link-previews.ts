@@ -97,7 +97,7 @@ const addLinkPicture = internalCommand("addLinkPicture", {
     const message = wanting(state, messageId);
     const files = fileStoreOf(state);
     const clientFileId = pictureIdOf(messageId, sha256);
-    const hasRoom = files.use.bytes + chargeOf(size) <= files.use.quotaBytes * QUOTA_SHARE;
+    const hasRoom = files.exceededQuota(chargeOf(size), "cluster", QUOTA_SHARE) === undefined;
     if (message === undefined) return;
     if (offset === 0 && hasRoom && db.get(PICTURE, clientFileId) === undefined) {
       const place = { roomId: message.roomId, messageId, createdAtMs: context.ageMs };

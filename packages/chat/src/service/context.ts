@@ -1,6 +1,12 @@
 // What the service is built from, and what a transport tells it of a call.
 
-import type { MailPort, Patience, ProviderPort, SignInSettings } from "../asked-node.ts";
+import type {
+  BucketPort,
+  MailPort,
+  Patience,
+  ProviderPort,
+  SignInSettings,
+} from "../asked-node.ts";
 import type { NodeTuning } from "./config.ts";
 import type { FanOutLimits } from "./fan-out.ts";
 import type {
@@ -26,6 +32,7 @@ export interface ServiceParts
   readonly push?: PushPort | undefined;
   readonly provider?: ProviderPort | undefined;
   readonly mail?: MailPort | undefined;
+  readonly bucket?: BucketPort | undefined;
   /** The part of the key for seals that the operator keeps outside the state. */
   readonly sealingSecret?: string | undefined;
   readonly replica: Replica;

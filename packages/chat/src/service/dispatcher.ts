@@ -19,6 +19,7 @@ import { type Actor, NOBODY } from "../actor.ts";
 import type {
   Apps,
   AskedNode,
+  BucketPort,
   Caller,
   Freshness,
   MailPort,
@@ -63,6 +64,7 @@ interface Parts {
   readonly push?: PushPort | undefined;
   readonly provider?: ProviderPort | undefined;
   readonly mail?: MailPort | undefined;
+  readonly bucket?: BucketPort | undefined;
   readonly sealingSecret?: string | undefined;
   readonly failedSignIns: FailedSignIns;
   readonly apps: Apps;
@@ -78,6 +80,7 @@ export class Dispatcher implements AskedNode {
   readonly push: PushPort | undefined;
   readonly provider: ProviderPort | undefined;
   readonly mail: MailPort | undefined;
+  readonly bucket: BucketPort | undefined;
   readonly secrets: Seals;
   readonly apps: Apps;
   readonly pendingUploads = new CountMap<number>();
@@ -93,6 +96,7 @@ export class Dispatcher implements AskedNode {
     this.push = parts.push;
     this.provider = parts.provider;
     this.mail = parts.mail;
+    this.bucket = parts.bucket;
     this.secrets = new Seals(this, parts.sealingSecret);
     this.apps = parts.apps;
     this.credentials = new Credentials({ ...parts, submit: this.submit.bind(this) });
@@ -269,7 +273,8 @@ export class Dispatcher implements AskedNode {
     let { response } = expectAnswer(answer, "response", operation);
     if (rules.complete !== undefined) {
       const message = rules.response.decode(response);
-      rules.complete(message, this, actor);
+      const completing = rules.complete(message, this, actor, asked, caller);
+      if (completing !== undefined) await completing;
       response = encode(rules.response, message);
     }
     // The age of the data (P6). Joined messages merge, so it is appended without decoding.

@@ -74,7 +74,7 @@ export type AccessChange =
   /** For the server's log. The cache does not keep it. */
   | { readonly kind: "audit"; readonly entry: AuditEntry }
   /** The space that all files take, and their quota. */
-  | { readonly kind: "files"; readonly bytes: number; readonly quotaBytes: number }
+  | ({ readonly kind: "files" } & FileUse)
   /** An entry of a feature's `CachedMap`. Without a value, it is removed. */
   | {
       readonly kind: "cached";
@@ -98,6 +98,14 @@ export interface AccessSnapshot {
 
 /** Of all files that are not deleted. */
 export interface FileUse {
+  /** The part of `bytes` that is in the bucket. */
+  readonly bucketBytes: number;
+  /** 0 = the state version's default. */
+  readonly accountQuotaBytes: number;
+  /** Files with rows that wait to be swept. */
+  readonly unswept: number;
+  /** Deleted files that the bucket still has. */
+  readonly unremoved: number;
   readonly bytes: number;
   readonly quotaBytes: number;
 }

@@ -75,7 +75,8 @@ export class TestSink implements FrameSink {
   }
 }
 
-export interface WorldOptions extends Pick<ServiceParts, "provider" | "mail" | "sealingSecret"> {
+export interface WorldOptions
+  extends Pick<ServiceParts, "provider" | "mail" | "bucket" | "sealingSecret"> {
   readonly tuning?: Partial<NodeTuning>;
   readonly hasher?: PasswordHasher;
   /** Nodes that share tokens through one log need different ones. */

@@ -3,7 +3,9 @@
  * after it. All nodes of the new cluster must be restored from the same backup.
  */
 import type { DatabaseSync } from "node:sqlite";
+import { type PiecesWanted, piecesFrom } from "@parley/chat/features/file-upkeep";
 import { ChatMachine } from "@parley/chat/machine";
+import { Connection } from "@parley/chat/sql/database";
 import type { LogPosition, NodeIdentity } from "@parley/cluster/ports";
 import { openVerified, withDatabase } from "../chat/verify.ts";
 import { StorageError } from "../errors.ts";
@@ -36,6 +38,13 @@ export function restoreNode(
     throw StorageError.at("corrupt", path, "its state doesn't match the backup's header");
   });
   createLog(dbPath, { index, term }, term);
+}
+
+/** Some of the pieces that a node, just restored, expects in the bucket. */
+export function restoredPieces(dbPath: string, wanted: PiecesWanted) {
+  return withDatabase(chatPath(dbPath, GENERATION), {}, (db) =>
+    piecesFrom({ db: new Connection(db) }, wanted),
+  );
 }
 
 /** A witness keeps no chat, but its log begins where the others' do. */

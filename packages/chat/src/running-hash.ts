@@ -1,0 +1,21 @@
+// A SHA-256 that one node begins and another continues. Node's own can't give away its state.
+import { _SHA256 } from "@noble/hashes/sha2.js";
+
+export class RunningHash extends _SHA256 {
+  /** `state` is what `state()` gave after `bytes` bytes. */
+  constructor(state: Uint8Array, bytes: number) {
+    super();
+    if (bytes === 0) return;
+    const words = Buffer.from(state);
+    const word = (at: number) => words.readInt32BE(4 * at);
+    this.set(word(0), word(1), word(2), word(3), word(4), word(5), word(6), word(7));
+    this.length = bytes;
+  }
+
+  /** The intermediate hash value of FIPS 180-4. It is complete only after a multiple of 64 bytes. */
+  state(): Uint8Array {
+    const words = Buffer.alloc(32);
+    for (const [at, word] of this.get().entries()) words.writeInt32BE(word | 0, 4 * at);
+    return words;
+  }
+}

@@ -1,0 +1,63 @@
+// Clears away what is left of deleted and abandoned files, also in an idle chat. It only ever deletes
+// in its own cluster's folder, so a restored copy leaves the original's files alone.
+import { STATE_VERSION_0_3_0 } from "@parley/chat";
+import { bucketOf, prefixOf } from "@parley/chat/features/file-pieces";
+import { abandonedFiles, goneFiles } from "@parley/chat/features/file-upkeep";
+import { timeAfter } from "@parley/chat/state/time";
+import type { Turn } from "@parley/jobs/job";
+import type { ChatJobHost, JobFactory } from "../job-host.ts";
+import { sideBySide } from "./side-by-side.ts";
+
+/** About 16 MiB a second. */
+const SWEEPS_PER_STEP = 32;
+const STEPS_PER_SEARCH = 600;
+const NOTHING = { abandonedIds: [], removedIds: [] };
+
+/** The bucket keeps a deleted file for `keepDeletedMs`, since backups still name it. */
+export function filesJob(keepDeletedMs: number): JobFactory {
+  return (host) => ({
+    kind: "leader",
+    name: "files",
+    plural: "deletions of files",
+    results: ["removed"],
+    hasWork() {
+      const { fileUse: use, stateVersion } = host.accessCache;
+      return stateVersion >= STATE_VERSION_0_3_0 && use.bytes + use.unswept + use.unremoved > 0;
+    },
+    begin(turn) {
+      let steps = 0;
+      return {
+        async step() {
+          if (steps++ % STEPS_PER_SEARCH === 0) await dropAbandoned(host);
+          for (
+            let left = SWEEPS_PER_STEP;
+            left > 0 && host.accessCache.fileUse.unswept > 0;
+            left -= 1
+          ) {
+            await host.propose("sweepFiles", NOTHING);
+          }
+          if (host.accessCache.fileUse.unremoved > 0) await removeGone(host, turn, keepDeletedMs);
+        },
+      };
+    },
+  });
+}
+
+async function dropAbandoned(host: ChatJobHost): Promise<void> {
+  const { time, stateVersion } = host.accessCache;
+  const { ageMs } = timeAfter(time, host.node.wallMs(), stateVersion);
+  const abandonedIds = await host.ask(abandonedFiles, { ageMs });
+  if (abandonedIds.length > 0) await host.propose("sweepFiles", { ...NOTHING, abandonedIds });
+}
+
+/** A listing also finds the pieces whose node died before it could record them. */
+async function removeGone(host: ChatJobHost, turn: Turn, keptMs: number): Promise<void> {
+  for (const fileId of await host.ask(goneFiles, { untilMs: host.node.wallMs() - keptMs })) {
+    if (turn.isOver) return;
+    const bucket = bucketOf(host.node);
+    const objects = await bucket.list(prefixOf({ folder: host.backups.clusterId, fileId }));
+    await sideBySide(objects, ({ name }) => bucket.remove(name));
+    await host.propose("sweepFiles", { ...NOTHING, removedIds: [fileId] });
+    turn.count("removed");
+  }
+}

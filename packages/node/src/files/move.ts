@@ -1,0 +1,139 @@
+// Takes files to this cluster's folder in the bucket: copy, read back, switch by a command. They come
+// from the cluster, or after a restore from the earlier cluster's folder. Nothing is remembered
+// between calls, since the bucket shows which pieces it has.
+import { NOBODY } from "@parley/chat";
+import type { AskedNode, Caller } from "@parley/chat/asked-node";
+import { readFileAt } from "@parley/chat/features/downloads";
+import {
+  bucketOf,
+  isIntact,
+  objectOf,
+  type Piece,
+  prefixOf,
+  sha256Of,
+} from "@parley/chat/features/file-pieces";
+import { fileToMove } from "@parley/chat/features/file-upkeep";
+import { LIMITS, type MoveFilesResponse, ParleyError } from "@parley/protocol";
+import { sideBySide } from "./side-by-side.ts";
+
+type Movable = NonNullable<ReturnType<typeof fileToMove.answer>>;
+
+class LostPiece extends Error {}
+
+export class Move {
+  readonly #node: AskedNode;
+  readonly #caller: Caller;
+  readonly #isTimeUp: () => boolean;
+  readonly #folder: string;
+  #hasCopied = false;
+
+  constructor(node: AskedNode, caller: Caller, isTimeUp: () => boolean) {
+    this.#node = node;
+    this.#caller = caller;
+    this.#isTimeUp = isTimeUp;
+    this.#folder = node.status().clusterId;
+  }
+
+  async after(afterFileId: number): Promise<MoveFilesResponse> {
+    const [node, folder] = [this.#node, this.#folder];
+    const location = `${bucketOf(node).location}${folder}/`;
+    const result: MoveFilesResponse = {
+      afterFileId,
+      done: false,
+      files: 0,
+      bytes: 0,
+      location,
+      problems: [],
+    };
+    await node.becomeCurrent(this.#caller);
+    do {
+      const file = await node.reads.ask(
+        fileToMove,
+        { afterFileId: result.afterFileId, folder },
+        this.#caller,
+      );
+      if (file === undefined) return { ...result, done: true };
+      const { fileId, name, size } = file;
+      try {
+        if (!(await this.#move(file))) break;
+        result.files += 1;
+        result.bytes += size;
+      } catch (cause) {
+        if (cause instanceof LostPiece)
+          result.problems.push({ fileId, name, problem: cause.message });
+        else if (ParleyError.from(cause).reason !== "FILE_NOT_FOUND") throw cause;
+      }
+      result.afterFileId = fileId;
+    } while (!this.#isTimeUp());
+    return result;
+  }
+
+  /** False if the time was up first. */
+  async #move({ fileId, size, pieces }: Movable): Promise<boolean> {
+    const [node, folder] = [this.#node, this.#folder];
+    const record = (copied: boolean, pieceSha256s: Uint8Array[]) =>
+      node.submit(
+        node.command("moveFile", { fileId, folder, copied, pieceSha256s }, NOBODY),
+        this.#caller,
+      );
+    await record(false, []);
+    const listed = await bucketOf(node).list(prefixOf({ folder, fileId }));
+    const present = new Set(listed.map(({ name }) => name));
+    const { filePieceBytesMax: step } = LIMITS;
+    const hashes: Uint8Array[] = [];
+    const fromCluster = (index: number) => async () => {
+      const at = index * step;
+      const bytes = await this.#read(fileId, at, Math.min(step, size - at));
+      const piece = { folder, fileId, at, sha256: sha256Of(bytes) };
+      hashes[index] = piece.sha256;
+      if (!present.has(objectOf(piece))) await this.#store(piece, bytes);
+    };
+    const fromFolder = (piece: Piece) => async () => {
+      if (present.has(objectOf({ ...piece, folder }))) return;
+      const bytes = await bucketOf(node).get(objectOf(piece));
+      if (!isIntact(piece, bytes)) throw new LostPiece(`${objectOf(piece)} is missing or damaged`);
+      await this.#store({ ...piece, folder }, bytes);
+    };
+    const copies =
+      pieces.length > 0
+        ? pieces.map(fromFolder)
+        : Array.from({ length: Math.ceil(size / step) }, (_, index) => fromCluster(index));
+    let isWhole = true;
+    await sideBySide(copies, async (copy) => {
+      if (this.#hasCopied && this.#isTimeUp()) isWhole = false;
+      else await copy();
+    });
+    if (!isWhole) return false;
+    // An earlier call may have failed because the keys can write, but not read.
+    if (listed[0] !== undefined) await bucketOf(node).get(listed[0].name);
+    await record(true, hashes);
+    return true;
+  }
+
+  async #read(fileId: number, at: number, length: number): Promise<Uint8Array> {
+    const bytes = new Uint8Array(length);
+    for (let filled = 0; filled < length; ) {
+      const data = await readFileAt(
+        this.#node,
+        { accountId: 0, fileId, offset: at + filled },
+        this.#caller,
+      );
+      bytes.set(data.subarray(0, length - filled), filled);
+      filled += data.length;
+    }
+    return bytes;
+  }
+
+  async #store(piece: Piece, bytes: Uint8Array): Promise<void> {
+    const [bucket, name] = [bucketOf(this.#node), objectOf(piece)];
+    await bucket.put(name, bytes);
+    this.#hasCopied = true;
+    if (isIntact(piece, await bucket.get(name))) return;
+    // The next call would take it for a good copy.
+    await bucket.remove(name);
+    throw new ParleyError(
+      "BUCKET_FAILED",
+      `${bucket.location}${name} did not come back as it was written.`,
+    );
+  }
+}
