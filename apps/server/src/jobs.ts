@@ -18,6 +18,8 @@ export async function loadJobs(
     !self.isWitness && (await import("@parley/node/later-job")).laterJob,
     !self.isWitness && (await import("./slack/job.ts")).appsJob({ networks, origin }),
     !self.isWitness && (await import("./link-previews/job.ts")).linkPreviewsJob(previewNetworks),
+    !self.isWitness &&
+      (await import("@parley/node/files/job")).filesJob(config.files?.keepDeletedMs ?? 0),
     push && !self.isWitness && (await import("./push/job.ts")).webPushJob(push),
     smtp && !self.isWitness && (await import("./mail/job.ts")).mailJob(smtp, origin),
     backup && (await import("./backup/job.ts")).backupJob(backup, self.dbPath),

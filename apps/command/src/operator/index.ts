@@ -6,6 +6,7 @@ export const OPERATOR: Catalog = {
     ["server", () => import("./server.ts")],
     ["certs", () => import("./certs/commands.ts")],
     ["init-pod", () => import("./init-pod.ts")],
+    ["files", () => import("./files.ts")],
     ["status leader", () => import("./status.ts")],
   ],
   "Change the cluster": [

@@ -57,7 +57,13 @@ export const LIMITS = {
   groupMembersMax: 10,
   /** The groups of one account. Nobody can leave a group, so groups must not use up its rooms. */
   groupsPerAccountMax: 500,
-  /** A file. */
+  /** A file in the cluster. */
+  clusterFileBytesMax: 104857600,
+  /** A file in a bucket. */
+  bucketFileBytesMax: 5368709120,
+  /** The data of one UploadPiece, for a file in a bucket. */
+  filePieceBytesMax: 524288,
+  /** A file that is sent with Upload. */
   fileBytesMax: 8388608,
   /** The data of one Upload. */
   fileChunkBytesMax: 65536,
@@ -69,7 +75,11 @@ export const LIMITS = {
   fileNameBytesMax: 255,
   /** The files of one message. */
   filesPerMessageMax: 8,
-  /** The files of one account. Each counts as at least one chunk, so this also bounds their number. */
+  /** The files of one account, until an admin sets a quota. Each counts as at least one chunk. */
+  accountQuotaBytesDefault: 2147483648,
+  /** The same, once a bucket is in use. */
+  accountQuotaBytesWithBucket: 53687091200,
+  /** The same, until all servers run 0.3.0. */
   fileBytesPerAccountMax: 268435456,
   /** All files together, until the instance owner sets a quota. */
   fileQuotaBytesDefault: 8589934592,

@@ -1305,7 +1305,7 @@ export const OPENAPI: object = {
     "tags": [
      "Chat"
     ],
-    "description": "Uploads the next chunk of a file, which stays private until a Send attaches it. Idempotent: to resume, repeat the last chunk and continue from `received`. Unsent files expire after a day. Fails with LIMIT_REACHED at 256 MiB or 20 unsent files per account, or at the instance's quota (SetFileQuota). Its own errors: FILE_NOT_FOUND, LIMIT_REACHED.",
+    "description": "Uploads the next chunk of a file, which stays private until a Send attaches it. Idempotent: to resume, repeat the last chunk and continue from `received`. Unsent files expire after a day. Fails with LIMIT_REACHED at 20 unsent files per account, or at a quota. It takes up to 8 MiB, always into the cluster, and only readers check the hash. New programs use BeginUpload. Its own errors: FILE_NOT_FOUND, LIMIT_REACHED.",
     "requestBody": {
      "content": {
       "application/json": {
@@ -1332,13 +1332,211 @@ export const OPENAPI: object = {
     }
    }
   },
+  "/v1/Chat/BeginUpload": {
+   "post": {
+    "operationId": "BeginUpload",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Begins a file of any allowed size, or finds out how far it has got. It reserves the space, and is idempotent. Send the bytes with UploadPiece. Its own errors: FILE_NOT_FOUND, LIMIT_REACHED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/BeginUploadRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/BeginUploadResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/UploadPiece": {
+   "post": {
+    "operationId": "UploadPiece",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Stores the next piece of a file. Any other piece changes nothing, so continue from `received`, at any node. The server hashes all pieces, and refuses the last one unless `sha256` fits. Its own errors: FILE_NOT_FOUND, HASH_MISMATCH, BUCKET_FAILED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/UploadPieceRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/UploadPieceResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/CancelUpload": {
+   "post": {
+    "operationId": "CancelUpload",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Deletes a file that no message names yet, and frees its space. Does nothing to any other.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/CancelUploadRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/CancelUploadResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/GetFileLink": {
+   "post": {
+    "operationId": "GetFileLink",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Returns a path at which every node's HTTP port serves the file, in ranges too. It needs no token, and works for an hour while the caller stays signed in and may read the file. Its own errors: FILE_NOT_FOUND.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/GetFileLinkRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/GetFileLinkResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/ListFiles": {
+   "post": {
+    "operationId": "ListFiles",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Lists the files of a room and its threads, newest first, from up to 50 messages. Its own errors: ROOM_NOT_FOUND.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/ListFilesRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/ListFilesResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/SetAccountFileQuota": {
+   "post": {
+    "operationId": "SetAccountFileQuota",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Limits the size of each account's files. The default is 2 GiB, or 50 GiB once a bucket is in use. Lowering it deletes nothing. Its own errors: PERMISSION_DENIED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/SetAccountFileQuotaRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/SetAccountFileQuotaResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
   "/v1/Chat/Download": {
    "post": {
     "operationId": "Download",
     "tags": [
      "Chat"
     ],
-    "description": "Reads a file, for anyone who may read its message. FILE_NOT_FOUND if deleted or unknown. Its own errors: FILE_NOT_FOUND.",
+    "description": "Reads a file, for anyone who may read its message. FILE_NOT_FOUND if deleted or unknown. Its own errors: FILE_NOT_FOUND, BUCKET_FAILED.",
     "requestBody": {
      "content": {
       "application/json": {
@@ -1371,7 +1569,7 @@ export const OPENAPI: object = {
     "tags": [
      "Chat"
     ],
-    "description": "Limits the total size of all files. The default is 8 GiB. Lowering it deletes nothing. Its own errors: PERMISSION_DENIED.",
+    "description": "Limits the total size of all files. The default is 8 GiB, until a bucket is in use. Lowering it deletes nothing. Its own errors: PERMISSION_DENIED.",
     "requestBody": {
      "content": {
       "application/json": {
@@ -4574,6 +4772,72 @@ export const OPENAPI: object = {
     }
    }
   },
+  "/v1/Cluster/MoveFiles": {
+   "post": {
+    "operationId": "MoveFiles",
+    "tags": [
+     "Cluster"
+    ],
+    "description": "Moves files to this cluster's folder in the bucket, for a few seconds. Repeat it until `done`. Its own errors: BUCKET_FAILED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/MoveFilesRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/MoveFilesResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Cluster/CheckFiles": {
+   "post": {
+    "operationId": "CheckFiles",
+    "tags": [
+     "Cluster"
+    ],
+    "description": "Checks that the bucket has the next few pieces of files. Repeat it until `done`. Its own errors: BUCKET_FAILED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/CheckFilesRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/CheckFilesResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
   "/v1/Cluster/MakeOwner": {
    "post": {
     "operationId": "MakeOwner",
@@ -4826,7 +5090,7 @@ export const OPENAPI: object = {
       "type": "integer",
       "minimum": 0,
       "maximum": 9007199254740991,
-      "description": "For the caller's account: bytes used of its 256 MiB. Each file counts as at least 64 KiB."
+      "description": "For the caller's account: bytes used of its quota. Each file counts as at least 64 KiB."
      },
      "all_file_bytes": {
       "type": "integer",
@@ -4839,6 +5103,12 @@ export const OPENAPI: object = {
       "minimum": 0,
       "maximum": 9007199254740991,
       "description": "For the instance owner's own account: the quota. See SetFileQuota."
+     },
+     "file_bytes_max": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "For the caller's account: its quota. See SetAccountFileQuota."
      }
     }
    },
@@ -7494,7 +7764,7 @@ export const OPENAPI: object = {
    },
    "UploadRequest": {
     "type": "object",
-    "description": "Uploads the next chunk of a file, which stays private until a Send attaches it. Idempotent: to resume, repeat the last chunk and continue from `received`. Unsent files expire after a day. Fails with LIMIT_REACHED at 256 MiB or 20 unsent files per account, or at the instance's quota (SetFileQuota).",
+    "description": "Uploads the next chunk of a file, which stays private until a Send attaches it. Idempotent: to resume, repeat the last chunk and continue from `received`. Unsent files expire after a day. Fails with LIMIT_REACHED at 20 unsent files per account, or at a quota. It takes up to 8 MiB, always into the cluster, and only readers check the hash. New programs use BeginUpload.",
     "properties": {
      "client_file_id": {
       "type": "string",
@@ -7542,6 +7812,272 @@ export const OPENAPI: object = {
       "maximum": 9007199254740991,
       "description": "How many bytes are stored so far. Once all are, the file can be sent."
      },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "BeginUploadRequest": {
+    "type": "object",
+    "description": "Begins a file of any allowed size, or finds out how far it has got. It reserves the space, and is idempotent. Send the bytes with UploadPiece.",
+    "properties": {
+     "client_file_id": {
+      "type": "string",
+      "description": "1–64 bytes, unique per account, such as a UUIDv7."
+     },
+     "name": {
+      "type": "string",
+      "description": "See Attachment."
+     },
+     "size": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "In bytes: up to 100 MiB, or 5 GiB if the servers have a bucket."
+     }
+    }
+   },
+   "BeginUploadResponse": {
+    "type": "object",
+    "properties": {
+     "file_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "received": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "How many bytes are stored so far."
+     },
+     "piece_bytes_max": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295,
+      "description": "The most data for one UploadPiece."
+     },
+     "pieces_at_once": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295,
+      "description": "How many pieces a session should have under way at most."
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "UploadPieceRequest": {
+    "type": "object",
+    "description": "Stores the next piece of a file. Any other piece changes nothing, so continue from `received`, at any node. The server hashes all pieces, and refuses the last one unless `sha256` fits.",
+    "properties": {
+     "file_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "From BeginUpload."
+     },
+     "offset": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "data": {
+      "type": "string",
+      "contentEncoding": "base64",
+      "description": "A multiple of 65,536 bytes, unless it ends the file."
+     },
+     "sha256": {
+      "type": "string",
+      "contentEncoding": "base64",
+      "description": "With the last piece: the SHA-256 of the whole file."
+     },
+     "preview": {
+      "type": "string",
+      "contentEncoding": "base64",
+      "description": "With the last piece: an optional thumbnail of up to 24,576 bytes."
+     }
+    }
+   },
+   "UploadPieceResponse": {
+    "type": "object",
+    "properties": {
+     "received": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "How many bytes are stored so far. Once all are, the file can be sent."
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "CancelUploadRequest": {
+    "type": "object",
+    "description": "Deletes a file that no message names yet, and frees its space. Does nothing to any other.",
+    "properties": {
+     "file_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "From BeginUpload."
+     }
+    }
+   },
+   "CancelUploadResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "GetFileLinkRequest": {
+    "type": "object",
+    "description": "Returns a path at which every node's HTTP port serves the file, in ranges too. It needs no token, and works for an hour while the caller stays signed in and may read the file.",
+    "properties": {
+     "file_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "GetFileLinkResponse": {
+    "type": "object",
+    "properties": {
+     "path": {
+      "type": "string"
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ListFilesRequest": {
+    "type": "object",
+    "description": "Lists the files of a room and its threads, newest first, from up to 50 messages.",
+    "properties": {
+     "room_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "before": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "The `next` of the previous page; 0 = from the newest."
+     },
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ListFilesResponse": {
+    "type": "object",
+    "properties": {
+     "files": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/RoomFile"
+      }
+     },
+     "next": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "0 = there are no more."
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "RoomFile": {
+    "type": "object",
+    "description": "A file, and the message that has it.",
+    "properties": {
+     "attachment": {
+      "$ref": "#/components/schemas/Attachment"
+     },
+     "seq": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "thread_root_seq": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "author_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "sent_at_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "SetAccountFileQuotaRequest": {
+    "type": "object",
+    "description": "Limits the size of each account's files. The default is 2 GiB, or 50 GiB once a bucket is in use. Lowering it deletes nothing.",
+    "properties": {
+     "bytes": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "From 8,388,608 to 2^50."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "SetAccountFileQuotaResponse": {
+    "type": "object",
+    "properties": {
      "revision": {
       "type": "integer",
       "minimum": 0,
@@ -7607,13 +8143,13 @@ export const OPENAPI: object = {
    },
    "SetFileQuotaRequest": {
     "type": "object",
-    "description": "Limits the total size of all files. The default is 8 GiB. Lowering it deletes nothing.",
+    "description": "Limits the total size of all files. The default is 8 GiB, until a bucket is in use. Lowering it deletes nothing.",
     "properties": {
      "bytes": {
       "type": "integer",
       "minimum": 0,
       "maximum": 9007199254740991,
-      "description": "From 8,388,608 (one file of the maximum size) to 2^50."
+      "description": "From 8,388,608 to 2^50."
      },
      "request_id": {
       "type": "string"
@@ -11799,6 +12335,10 @@ export const OPENAPI: object = {
       "minimum": 0,
       "maximum": 9007199254740991,
       "description": "The time that the voters agree on, used for new messages. Milliseconds since the Unix epoch."
+     },
+     "files": {
+      "$ref": "#/components/schemas/FilesStatus",
+      "description": "Only from ClusterService, and only if there are files."
      }
     }
    },
@@ -12019,6 +12559,31 @@ export const OPENAPI: object = {
      }
     }
    },
+   "FilesStatus": {
+    "type": "object",
+    "description": "Where the bytes of files are.",
+    "properties": {
+     "cluster_bytes": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "bucket_bytes": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "quota_bytes": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "has_bucket": {
+      "type": "boolean",
+      "description": "The responding node is configured with one."
+     }
+    }
+   },
    "StateHashRequest": {
     "type": "object",
     "description": "Returns the hash of the node's chat state, so that nodes can be compared.",
@@ -12169,6 +12734,132 @@ export const OPENAPI: object = {
    "ReplaceServerResponse": {
     "type": "object",
     "properties": {}
+   },
+   "MoveFilesRequest": {
+    "type": "object",
+    "description": "Moves files to this cluster's folder in the bucket, for a few seconds. Repeat it until `done`.",
+    "properties": {
+     "after_file_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "From the previous response."
+     }
+    }
+   },
+   "MoveFilesResponse": {
+    "type": "object",
+    "properties": {
+     "after_file_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "done": {
+      "type": "boolean"
+     },
+     "files": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "How many this call has moved."
+     },
+     "bytes": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "Their size."
+     },
+     "location": {
+      "type": "string",
+      "description": "Of the folder."
+     },
+     "problems": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/FileProblem"
+      },
+      "description": "Files that stay where they are."
+     }
+    }
+   },
+   "FileProblem": {
+    "type": "object",
+    "description": "A file that the bucket has not kept whole.",
+    "properties": {
+     "file_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "name": {
+      "type": "string"
+     },
+     "problem": {
+      "type": "string"
+     }
+    }
+   },
+   "CheckFilesRequest": {
+    "type": "object",
+    "description": "Checks that the bucket has the next few pieces of files. Repeat it until `done`.",
+    "properties": {
+     "file_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "From the previous response, like `offset`."
+     },
+     "offset": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "deep": {
+      "type": "boolean",
+      "description": "Also reads each piece, and checks its hash."
+     }
+    }
+   },
+   "CheckFilesResponse": {
+    "type": "object",
+    "properties": {
+     "file_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "offset": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "done": {
+      "type": "boolean"
+     },
+     "files": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "How many files begin among these pieces."
+     },
+     "bytes": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "The size of these pieces."
+     },
+     "location": {
+      "type": "string",
+      "description": "Of the bucket."
+     },
+     "problems": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/FileProblem"
+      }
+     }
+    }
    },
    "MakeOwnerRequest": {
     "type": "object",

@@ -97,6 +97,10 @@ export const REASONS = {
   STORAGE_UNAVAILABLE: 9,
   /** The file is unknown, deleted, expired, incomplete, attached to another message, or hidden from the caller. */
   FILE_NOT_FOUND: 5,
+  /** The uploaded bytes don't have the given SHA-256. Cancel the upload, and begin a new one. */
+  HASH_MISMATCH: 9,
+  /** The bucket for files can't be reached, refuses, or has lost a piece. The server's log says which. */
+  BUCKET_FAILED: 9,
   /** The invite is unknown, revoked, expired or used up, or its creator lost the right to invite. */
   INVITE_NOT_FOUND: 5,
   /** There is no such reminder or scheduled message. It may have been sent or removed. */

@@ -23,12 +23,14 @@ export interface GetAccountResponse {
   account: Account | undefined;
   revision: number;
   staleMs: number;
-  /** For the caller's account: bytes used of its 256 MiB. Each file counts as at least 64 KiB. */
+  /** For the caller's account: bytes used of its quota. Each file counts as at least 64 KiB. */
   fileBytes: number;
   /** For the instance owner's own account: the size of all files. */
   allFileBytes: number;
   /** For the instance owner's own account: the quota. See SetFileQuota. */
   allFileBytesMax: number;
+  /** For the caller's account: its quota. See SetAccountFileQuota. */
+  fileBytesMax?: number | undefined;
 }
 
 /**
@@ -185,7 +187,15 @@ export const GetAccountRequest: MessageFns<GetAccountRequest> = {
 };
 
 function createBaseGetAccountResponse(): GetAccountResponse {
-  return { account: undefined, revision: 0, staleMs: 0, fileBytes: 0, allFileBytes: 0, allFileBytesMax: 0 };
+  return {
+    account: undefined,
+    revision: 0,
+    staleMs: 0,
+    fileBytes: 0,
+    allFileBytes: 0,
+    allFileBytesMax: 0,
+    fileBytesMax: undefined,
+  };
 }
 
 export const GetAccountResponse: MessageFns<GetAccountResponse> = {
@@ -207,6 +217,9 @@ export const GetAccountResponse: MessageFns<GetAccountResponse> = {
     }
     if (message.allFileBytesMax !== 0) {
       writeUint64(writer.uint32(48), message.allFileBytesMax);
+    }
+    if (message.fileBytesMax !== undefined) {
+      writeUint64(writer.uint32(56), message.fileBytesMax);
     }
     return writer;
   },
@@ -270,6 +283,14 @@ export const GetAccountResponse: MessageFns<GetAccountResponse> = {
             }
 
             message.allFileBytesMax = readUint64(reader);
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.fileBytesMax = readUint64(reader);
             continue;
           }
         }

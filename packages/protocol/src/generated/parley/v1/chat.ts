@@ -99,10 +99,22 @@ import { FindMessageAtRequest, FindMessageAtResponse } from "./dates.ts";
 import { ConfirmDeviceRequest, ConfirmDeviceResponse, SignInDeviceRequest, SignInDeviceResponse } from "./devices.ts";
 import { OpenDirectRequest, OpenDirectResponse, OpenGroupRequest, OpenGroupResponse } from "./direct.ts";
 import {
+  BeginUploadRequest,
+  BeginUploadResponse,
+  CancelUploadRequest,
+  CancelUploadResponse,
   DownloadRequest,
   DownloadResponse,
+  GetFileLinkRequest,
+  GetFileLinkResponse,
+  ListFilesRequest,
+  ListFilesResponse,
+  SetAccountFileQuotaRequest,
+  SetAccountFileQuotaResponse,
   SetFileQuotaRequest,
   SetFileQuotaResponse,
+  UploadPieceRequest,
+  UploadPieceResponse,
   UploadRequest,
   UploadResponse,
 } from "./files.ts";
@@ -726,6 +738,63 @@ export const ChatService = {
     requestDeserialize: (value: Buffer): UploadRequest => UploadRequest.decode(value),
     responseSerialize: (value: UploadResponse): Buffer => Buffer.from(UploadResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): UploadResponse => UploadResponse.decode(value),
+  },
+  beginUpload: {
+    path: "/parley.v1.Chat/BeginUpload" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: BeginUploadRequest): Buffer => Buffer.from(BeginUploadRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): BeginUploadRequest => BeginUploadRequest.decode(value),
+    responseSerialize: (value: BeginUploadResponse): Buffer => Buffer.from(BeginUploadResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): BeginUploadResponse => BeginUploadResponse.decode(value),
+  },
+  uploadPiece: {
+    path: "/parley.v1.Chat/UploadPiece" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: UploadPieceRequest): Buffer => Buffer.from(UploadPieceRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): UploadPieceRequest => UploadPieceRequest.decode(value),
+    responseSerialize: (value: UploadPieceResponse): Buffer => Buffer.from(UploadPieceResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): UploadPieceResponse => UploadPieceResponse.decode(value),
+  },
+  cancelUpload: {
+    path: "/parley.v1.Chat/CancelUpload" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CancelUploadRequest): Buffer => Buffer.from(CancelUploadRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CancelUploadRequest => CancelUploadRequest.decode(value),
+    responseSerialize: (value: CancelUploadResponse): Buffer =>
+      Buffer.from(CancelUploadResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CancelUploadResponse => CancelUploadResponse.decode(value),
+  },
+  getFileLink: {
+    path: "/parley.v1.Chat/GetFileLink" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: GetFileLinkRequest): Buffer => Buffer.from(GetFileLinkRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetFileLinkRequest => GetFileLinkRequest.decode(value),
+    responseSerialize: (value: GetFileLinkResponse): Buffer => Buffer.from(GetFileLinkResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): GetFileLinkResponse => GetFileLinkResponse.decode(value),
+  },
+  listFiles: {
+    path: "/parley.v1.Chat/ListFiles" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListFilesRequest): Buffer => Buffer.from(ListFilesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListFilesRequest => ListFilesRequest.decode(value),
+    responseSerialize: (value: ListFilesResponse): Buffer => Buffer.from(ListFilesResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListFilesResponse => ListFilesResponse.decode(value),
+  },
+  setAccountFileQuota: {
+    path: "/parley.v1.Chat/SetAccountFileQuota" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetAccountFileQuotaRequest): Buffer =>
+      Buffer.from(SetAccountFileQuotaRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetAccountFileQuotaRequest => SetAccountFileQuotaRequest.decode(value),
+    responseSerialize: (value: SetAccountFileQuotaResponse): Buffer =>
+      Buffer.from(SetAccountFileQuotaResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetAccountFileQuotaResponse => SetAccountFileQuotaResponse.decode(value),
   },
   download: {
     path: "/parley.v1.Chat/Download" as const,
@@ -1664,6 +1733,12 @@ export interface ChatServer extends UntypedServiceImplementation {
   openDirect: handleUnaryCall<OpenDirectRequest, OpenDirectResponse>;
   openGroup: handleUnaryCall<OpenGroupRequest, OpenGroupResponse>;
   upload: handleUnaryCall<UploadRequest, UploadResponse>;
+  beginUpload: handleUnaryCall<BeginUploadRequest, BeginUploadResponse>;
+  uploadPiece: handleUnaryCall<UploadPieceRequest, UploadPieceResponse>;
+  cancelUpload: handleUnaryCall<CancelUploadRequest, CancelUploadResponse>;
+  getFileLink: handleUnaryCall<GetFileLinkRequest, GetFileLinkResponse>;
+  listFiles: handleUnaryCall<ListFilesRequest, ListFilesResponse>;
+  setAccountFileQuota: handleUnaryCall<SetAccountFileQuotaRequest, SetAccountFileQuotaResponse>;
   download: handleUnaryCall<DownloadRequest, DownloadResponse>;
   setFileQuota: handleUnaryCall<SetFileQuotaRequest, SetFileQuotaResponse>;
   createInvite: handleUnaryCall<CreateInviteRequest, CreateInviteResponse>;
@@ -2367,6 +2442,96 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: UploadResponse) => void,
+  ): ClientUnaryCall;
+  beginUpload(
+    request: BeginUploadRequest,
+    callback: (error: ServiceError | null, response: BeginUploadResponse) => void,
+  ): ClientUnaryCall;
+  beginUpload(
+    request: BeginUploadRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: BeginUploadResponse) => void,
+  ): ClientUnaryCall;
+  beginUpload(
+    request: BeginUploadRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: BeginUploadResponse) => void,
+  ): ClientUnaryCall;
+  uploadPiece(
+    request: UploadPieceRequest,
+    callback: (error: ServiceError | null, response: UploadPieceResponse) => void,
+  ): ClientUnaryCall;
+  uploadPiece(
+    request: UploadPieceRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: UploadPieceResponse) => void,
+  ): ClientUnaryCall;
+  uploadPiece(
+    request: UploadPieceRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: UploadPieceResponse) => void,
+  ): ClientUnaryCall;
+  cancelUpload(
+    request: CancelUploadRequest,
+    callback: (error: ServiceError | null, response: CancelUploadResponse) => void,
+  ): ClientUnaryCall;
+  cancelUpload(
+    request: CancelUploadRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CancelUploadResponse) => void,
+  ): ClientUnaryCall;
+  cancelUpload(
+    request: CancelUploadRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CancelUploadResponse) => void,
+  ): ClientUnaryCall;
+  getFileLink(
+    request: GetFileLinkRequest,
+    callback: (error: ServiceError | null, response: GetFileLinkResponse) => void,
+  ): ClientUnaryCall;
+  getFileLink(
+    request: GetFileLinkRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: GetFileLinkResponse) => void,
+  ): ClientUnaryCall;
+  getFileLink(
+    request: GetFileLinkRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: GetFileLinkResponse) => void,
+  ): ClientUnaryCall;
+  listFiles(
+    request: ListFilesRequest,
+    callback: (error: ServiceError | null, response: ListFilesResponse) => void,
+  ): ClientUnaryCall;
+  listFiles(
+    request: ListFilesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListFilesResponse) => void,
+  ): ClientUnaryCall;
+  listFiles(
+    request: ListFilesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListFilesResponse) => void,
+  ): ClientUnaryCall;
+  setAccountFileQuota(
+    request: SetAccountFileQuotaRequest,
+    callback: (error: ServiceError | null, response: SetAccountFileQuotaResponse) => void,
+  ): ClientUnaryCall;
+  setAccountFileQuota(
+    request: SetAccountFileQuotaRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetAccountFileQuotaResponse) => void,
+  ): ClientUnaryCall;
+  setAccountFileQuota(
+    request: SetAccountFileQuotaRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetAccountFileQuotaResponse) => void,
   ): ClientUnaryCall;
   download(
     request: DownloadRequest,

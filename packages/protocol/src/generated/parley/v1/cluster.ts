@@ -24,10 +24,14 @@ import {
   AddServerResponse,
   BackupRequest,
   BackupResponse,
+  CheckFilesRequest,
+  CheckFilesResponse,
   DemoteServerRequest,
   DemoteServerResponse,
   MakeOwnerRequest,
   MakeOwnerResponse,
+  MoveFilesRequest,
+  MoveFilesResponse,
   PromoteServerRequest,
   PromoteServerResponse,
   RemoveServerRequest,
@@ -134,6 +138,24 @@ export const ClusterService = {
       Buffer.from(ReplaceServerResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ReplaceServerResponse => ReplaceServerResponse.decode(value),
   },
+  moveFiles: {
+    path: "/parley.v1.Cluster/MoveFiles" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: MoveFilesRequest): Buffer => Buffer.from(MoveFilesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): MoveFilesRequest => MoveFilesRequest.decode(value),
+    responseSerialize: (value: MoveFilesResponse): Buffer => Buffer.from(MoveFilesResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): MoveFilesResponse => MoveFilesResponse.decode(value),
+  },
+  checkFiles: {
+    path: "/parley.v1.Cluster/CheckFiles" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: CheckFilesRequest): Buffer => Buffer.from(CheckFilesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): CheckFilesRequest => CheckFilesRequest.decode(value),
+    responseSerialize: (value: CheckFilesResponse): Buffer => Buffer.from(CheckFilesResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): CheckFilesResponse => CheckFilesResponse.decode(value),
+  },
   makeOwner: {
     path: "/parley.v1.Cluster/MakeOwner" as const,
     requestStream: false as const,
@@ -166,6 +188,8 @@ export interface ClusterServer extends UntypedServiceImplementation {
   demoteServer: handleUnaryCall<DemoteServerRequest, DemoteServerResponse>;
   removeServer: handleUnaryCall<RemoveServerRequest, RemoveServerResponse>;
   replaceServer: handleUnaryCall<ReplaceServerRequest, ReplaceServerResponse>;
+  moveFiles: handleUnaryCall<MoveFilesRequest, MoveFilesResponse>;
+  checkFiles: handleUnaryCall<CheckFilesRequest, CheckFilesResponse>;
   makeOwner: handleUnaryCall<MakeOwnerRequest, MakeOwnerResponse>;
   transferLeadership: handleUnaryCall<TransferLeadershipRequest, TransferLeadershipResponse>;
 }
@@ -287,6 +311,36 @@ export interface ClusterClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ReplaceServerResponse) => void,
+  ): ClientUnaryCall;
+  moveFiles(
+    request: MoveFilesRequest,
+    callback: (error: ServiceError | null, response: MoveFilesResponse) => void,
+  ): ClientUnaryCall;
+  moveFiles(
+    request: MoveFilesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: MoveFilesResponse) => void,
+  ): ClientUnaryCall;
+  moveFiles(
+    request: MoveFilesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: MoveFilesResponse) => void,
+  ): ClientUnaryCall;
+  checkFiles(
+    request: CheckFilesRequest,
+    callback: (error: ServiceError | null, response: CheckFilesResponse) => void,
+  ): ClientUnaryCall;
+  checkFiles(
+    request: CheckFilesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: CheckFilesResponse) => void,
+  ): ClientUnaryCall;
+  checkFiles(
+    request: CheckFilesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: CheckFilesResponse) => void,
   ): ClientUnaryCall;
   makeOwner(
     request: MakeOwnerRequest,

@@ -165,6 +165,8 @@ export interface StatusResponse {
   stateVersion: number;
   /** The time that the voters agree on, used for new messages. Milliseconds since the Unix epoch. */
   timeMs: number;
+  /** Only from ClusterService, and only if there are files. */
+  files?: FilesStatus | undefined;
 }
 
 /**
@@ -192,6 +194,63 @@ export interface StateHashResponse {
   recomputedHash: string;
   /** As it was stored. It differs from the computed one if the disk is damaged. */
   recomputedKeptHash: string;
+}
+
+/** Where the bytes of files are. */
+export interface FilesStatus {
+  clusterBytes: number;
+  bucketBytes: number;
+  quotaBytes: number;
+  /** The responding node is configured with one. */
+  hasBucket: boolean;
+}
+
+/** Moves files to this cluster's folder in the bucket, for a few seconds. Repeat it until `done`. */
+export interface MoveFilesRequest {
+  /** From the previous response. */
+  afterFileId: number;
+}
+
+export interface MoveFilesResponse {
+  afterFileId: number;
+  done: boolean;
+  /** How many this call has moved. */
+  files: number;
+  /** Their size. */
+  bytes: number;
+  /** Of the folder. */
+  location: string;
+  /** Files that stay where they are. */
+  problems: FileProblem[];
+}
+
+/** Checks that the bucket has the next few pieces of files. Repeat it until `done`. */
+export interface CheckFilesRequest {
+  /** From the previous response, like `offset`. */
+  fileId: number;
+  offset: number;
+  /** Also reads each piece, and checks its hash. */
+  deep: boolean;
+}
+
+export interface CheckFilesResponse {
+  fileId: number;
+  offset: number;
+  done: boolean;
+  /** How many files begin among these pieces. */
+  files: number;
+  /** The size of these pieces. */
+  bytes: number;
+  /** Of the bucket. */
+  location: string;
+  problems: FileProblem[];
+}
+
+/** A file that the bucket has not kept whole. */
+export interface FileProblem {
+  fileId: number;
+  name: string;
+  problem: string;
 }
 
 /** Streams a consistent snapshot of the chat while the node keeps running. */
@@ -994,6 +1053,7 @@ function createBaseStatusResponse(): StatusResponse {
     joint: false,
     stateVersion: 0,
     timeMs: 0,
+    files: undefined,
   };
 }
 
@@ -1031,6 +1091,9 @@ export const StatusResponse: MessageFns<StatusResponse> = {
     }
     if (message.timeMs !== 0) {
       writeUint64(writer.uint32(88), message.timeMs);
+    }
+    if (message.files !== undefined) {
+      FilesStatus.encode(message.files, writer.uint32(98).fork()).join();
     }
     return writer;
   },
@@ -1134,6 +1197,14 @@ export const StatusResponse: MessageFns<StatusResponse> = {
             }
 
             message.timeMs = readUint64(reader);
+            continue;
+          }
+          case 12: {
+            if (tag !== 98) {
+              break;
+            }
+
+            message.files = FilesStatus.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -1316,6 +1387,480 @@ export const StateHashResponse: MessageFns<StateHashResponse> = {
             }
 
             message.recomputedKeptHash = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseFilesStatus(): FilesStatus {
+  return { clusterBytes: 0, bucketBytes: 0, quotaBytes: 0, hasBucket: false };
+}
+
+export const FilesStatus: MessageFns<FilesStatus> = {
+  encode(message: FilesStatus, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.clusterBytes !== 0) {
+      writeUint64(writer.uint32(8), message.clusterBytes);
+    }
+    if (message.bucketBytes !== 0) {
+      writeUint64(writer.uint32(16), message.bucketBytes);
+    }
+    if (message.quotaBytes !== 0) {
+      writeUint64(writer.uint32(24), message.quotaBytes);
+    }
+    if (message.hasBucket !== false) {
+      writer.uint32(32).bool(message.hasBucket);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FilesStatus {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFilesStatus();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.clusterBytes = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.bucketBytes = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.quotaBytes = readUint64(reader);
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.hasBucket = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseMoveFilesRequest(): MoveFilesRequest {
+  return { afterFileId: 0 };
+}
+
+export const MoveFilesRequest: MessageFns<MoveFilesRequest> = {
+  encode(message: MoveFilesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.afterFileId !== 0) {
+      writeUint64(writer.uint32(8), message.afterFileId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MoveFilesRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMoveFilesRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.afterFileId = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseMoveFilesResponse(): MoveFilesResponse {
+  return { afterFileId: 0, done: false, files: 0, bytes: 0, location: "", problems: [] };
+}
+
+export const MoveFilesResponse: MessageFns<MoveFilesResponse> = {
+  encode(message: MoveFilesResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.afterFileId !== 0) {
+      writeUint64(writer.uint32(8), message.afterFileId);
+    }
+    if (message.done !== false) {
+      writer.uint32(16).bool(message.done);
+    }
+    if (message.files !== 0) {
+      writeUint64(writer.uint32(24), message.files);
+    }
+    if (message.bytes !== 0) {
+      writeUint64(writer.uint32(32), message.bytes);
+    }
+    if (message.location !== "") {
+      writer.uint32(42).string(message.location);
+    }
+    for (const v of message.problems) {
+      FileProblem.encode(v!, writer.uint32(50).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MoveFilesResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMoveFilesResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.afterFileId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.done = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.files = readUint64(reader);
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.bytes = readUint64(reader);
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.location = reader.string();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.problems.push(FileProblem.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCheckFilesRequest(): CheckFilesRequest {
+  return { fileId: 0, offset: 0, deep: false };
+}
+
+export const CheckFilesRequest: MessageFns<CheckFilesRequest> = {
+  encode(message: CheckFilesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.fileId !== 0) {
+      writeUint64(writer.uint32(8), message.fileId);
+    }
+    if (message.offset !== 0) {
+      writeUint64(writer.uint32(16), message.offset);
+    }
+    if (message.deep !== false) {
+      writer.uint32(24).bool(message.deep);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CheckFilesRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCheckFilesRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.fileId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.offset = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.deep = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCheckFilesResponse(): CheckFilesResponse {
+  return { fileId: 0, offset: 0, done: false, files: 0, bytes: 0, location: "", problems: [] };
+}
+
+export const CheckFilesResponse: MessageFns<CheckFilesResponse> = {
+  encode(message: CheckFilesResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.fileId !== 0) {
+      writeUint64(writer.uint32(8), message.fileId);
+    }
+    if (message.offset !== 0) {
+      writeUint64(writer.uint32(16), message.offset);
+    }
+    if (message.done !== false) {
+      writer.uint32(24).bool(message.done);
+    }
+    if (message.files !== 0) {
+      writeUint64(writer.uint32(32), message.files);
+    }
+    if (message.bytes !== 0) {
+      writeUint64(writer.uint32(40), message.bytes);
+    }
+    if (message.location !== "") {
+      writer.uint32(50).string(message.location);
+    }
+    for (const v of message.problems) {
+      FileProblem.encode(v!, writer.uint32(58).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CheckFilesResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCheckFilesResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.fileId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.offset = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.done = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.files = readUint64(reader);
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.bytes = readUint64(reader);
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.location = reader.string();
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.problems.push(FileProblem.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseFileProblem(): FileProblem {
+  return { fileId: 0, name: "", problem: "" };
+}
+
+export const FileProblem: MessageFns<FileProblem> = {
+  encode(message: FileProblem, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.fileId !== 0) {
+      writeUint64(writer.uint32(8), message.fileId);
+    }
+    if (message.name !== "") {
+      writer.uint32(18).string(message.name);
+    }
+    if (message.problem !== "") {
+      writer.uint32(26).string(message.problem);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FileProblem {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFileProblem();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.fileId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.problem = reader.string();
             continue;
           }
         }

@@ -34,7 +34,16 @@ import {
 } from "./bots.ts";
 import { ConfirmDeviceRequest, SignInDeviceCommand } from "./devices.ts";
 import { OpenDirectCommand, OpenGroupCommand } from "./direct.ts";
-import { SetFileQuotaCommand, UploadCommand } from "./files.ts";
+import {
+  BeginUploadCommand,
+  CancelUploadCommand,
+  MoveFileCommand,
+  SetAccountFileQuotaCommand,
+  SetFileQuotaCommand,
+  SweepFilesCommand,
+  UploadCommand,
+  UploadPieceCommand,
+} from "./files.ts";
 import { CreateInviteCommand, RevokeInviteCommand } from "./invites.ts";
 import { AdvanceJobCursorCommand } from "./job_cursors.ts";
 import {
@@ -228,6 +237,12 @@ export interface Command {
     | { $case: "countWrongCode"; value: CountWrongCodeCommand }
     | { $case: "createSealKey"; value: CreateSealKeyCommand }
     | { $case: "endProviderSignIns"; value: EndProviderSignInsCommand }
+    | { $case: "beginUpload"; value: BeginUploadCommand }
+    | { $case: "uploadPiece"; value: UploadPieceCommand }
+    | { $case: "cancelUpload"; value: CancelUploadCommand }
+    | { $case: "setAccountFileQuota"; value: SetAccountFileQuotaCommand }
+    | { $case: "moveFile"; value: MoveFileCommand }
+    | { $case: "sweepFiles"; value: SweepFilesCommand }
     | undefined;
 }
 
@@ -576,6 +591,24 @@ export const Command: MessageFns<Command> = {
         break;
       case "endProviderSignIns":
         EndProviderSignInsCommand.encode(message.op.value, writer.uint32(1306).fork()).join();
+        break;
+      case "beginUpload":
+        BeginUploadCommand.encode(message.op.value, writer.uint32(1314).fork()).join();
+        break;
+      case "uploadPiece":
+        UploadPieceCommand.encode(message.op.value, writer.uint32(1322).fork()).join();
+        break;
+      case "cancelUpload":
+        CancelUploadCommand.encode(message.op.value, writer.uint32(1330).fork()).join();
+        break;
+      case "setAccountFileQuota":
+        SetAccountFileQuotaCommand.encode(message.op.value, writer.uint32(1354).fork()).join();
+        break;
+      case "moveFile":
+        MoveFileCommand.encode(message.op.value, writer.uint32(1362).fork()).join();
+        break;
+      case "sweepFiles":
+        SweepFilesCommand.encode(message.op.value, writer.uint32(1370).fork()).join();
         break;
     }
     return writer;
@@ -1529,6 +1562,57 @@ export const Command: MessageFns<Command> = {
               $case: "endProviderSignIns",
               value: EndProviderSignInsCommand.decode(reader, reader.uint32()),
             };
+            continue;
+          }
+          case 164: {
+            if (tag !== 1314) {
+              break;
+            }
+
+            message.op = { $case: "beginUpload", value: BeginUploadCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 165: {
+            if (tag !== 1322) {
+              break;
+            }
+
+            message.op = { $case: "uploadPiece", value: UploadPieceCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 166: {
+            if (tag !== 1330) {
+              break;
+            }
+
+            message.op = { $case: "cancelUpload", value: CancelUploadCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 169: {
+            if (tag !== 1354) {
+              break;
+            }
+
+            message.op = {
+              $case: "setAccountFileQuota",
+              value: SetAccountFileQuotaCommand.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 170: {
+            if (tag !== 1362) {
+              break;
+            }
+
+            message.op = { $case: "moveFile", value: MoveFileCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 171: {
+            if (tag !== 1370) {
+              break;
+            }
+
+            message.op = { $case: "sweepFiles", value: SweepFilesCommand.decode(reader, reader.uint32()) };
             continue;
           }
         }

@@ -12,8 +12,8 @@ import { Attachment, Consistency } from "./types.ts";
 /**
  * Uploads the next chunk of a file, which stays private until a Send attaches it. Idempotent: to
  * resume, repeat the last chunk and continue from `received`. Unsent files expire after a day.
- * Fails with LIMIT_REACHED at 256 MiB or 20 unsent files per account, or at the instance's quota
- * (SetFileQuota).
+ * Fails with LIMIT_REACHED at 20 unsent files per account, or at a quota. It takes up to 8 MiB,
+ * always into the cluster, and only readers check the hash. New programs use BeginUpload.
  */
 export interface UploadRequest {
   /** 1–64 bytes, unique per account, such as a UUIDv7. */
@@ -48,6 +48,166 @@ export interface UploadCommand {
   preview: Uint8Array;
 }
 
+/**
+ * Begins a file of any allowed size, or finds out how far it has got. It reserves the space, and is
+ * idempotent. Send the bytes with UploadPiece.
+ */
+export interface BeginUploadRequest {
+  /** 1–64 bytes, unique per account, such as a UUIDv7. */
+  clientFileId: string;
+  /** See Attachment. */
+  name: string;
+  /** In bytes: up to 100 MiB, or 5 GiB if the servers have a bucket. */
+  size: number;
+}
+
+export interface BeginUploadResponse {
+  fileId: number;
+  /** How many bytes are stored so far. */
+  received: number;
+  /** The most data for one UploadPiece. */
+  pieceBytesMax: number;
+  /** How many pieces a session should have under way at most. */
+  piecesAtOnce: number;
+  revision: number;
+}
+
+export interface BeginUploadCommand {
+  clientFileId: string;
+  name: string;
+  size: number;
+  /** In the bucket; empty = the file stays in the cluster. */
+  folder: string;
+}
+
+/**
+ * Stores the next piece of a file. Any other piece changes nothing, so continue from `received`, at
+ * any node. The server hashes all pieces, and refuses the last one unless `sha256` fits.
+ */
+export interface UploadPieceRequest {
+  /** From BeginUpload. */
+  fileId: number;
+  offset: number;
+  /** A multiple of 65,536 bytes, unless it ends the file. */
+  data: Uint8Array;
+  /** With the last piece: the SHA-256 of the whole file. */
+  sha256: Uint8Array;
+  /** With the last piece: an optional thumbnail of up to 24,576 bytes. */
+  preview: Uint8Array;
+}
+
+export interface UploadPieceResponse {
+  /** How many bytes are stored so far. Once all are, the file can be sent. */
+  received: number;
+  revision: number;
+}
+
+export interface UploadPieceCommand {
+  fileId: number;
+  offset: number;
+  size: number;
+  /** Empty if the piece is in the bucket. */
+  data: Uint8Array;
+  /** Of a piece in the bucket. */
+  pieceSha256: Uint8Array;
+  /** The state of SHA-256 before the piece; empty at the start. */
+  hashBefore: Uint8Array;
+  /** Its state after the piece. After the last one, that is the hash. */
+  hashAfter: Uint8Array;
+  preview: Uint8Array;
+}
+
+/** Deletes a file that no message names yet, and frees its space. Does nothing to any other. */
+export interface CancelUploadRequest {
+  /** From BeginUpload. */
+  fileId: number;
+}
+
+export interface CancelUploadResponse {
+  revision: number;
+}
+
+export interface CancelUploadCommand {
+  fileId: number;
+}
+
+/**
+ * Returns a path at which every node's HTTP port serves the file, in ranges too. It needs no token,
+ * and works for an hour while the caller stays signed in and may read the file.
+ */
+export interface GetFileLinkRequest {
+  fileId: number;
+  consistency: Consistency;
+  minRevision: number;
+}
+
+export interface GetFileLinkResponse {
+  path: string;
+  revision: number;
+  staleMs: number;
+}
+
+/** Lists the files of a room and its threads, newest first, from up to 50 messages. */
+export interface ListFilesRequest {
+  roomId: number;
+  /** The `next` of the previous page; 0 = from the newest. */
+  before: number;
+  consistency: Consistency;
+  minRevision: number;
+}
+
+export interface ListFilesResponse {
+  files: RoomFile[];
+  /** 0 = there are no more. */
+  next: number;
+  revision: number;
+  staleMs: number;
+}
+
+/** A file, and the message that has it. */
+export interface RoomFile {
+  attachment: Attachment | undefined;
+  seq: number;
+  threadRootSeq: number;
+  authorId: number;
+  sentAtMs: number;
+}
+
+/**
+ * Limits the size of each account's files. The default is 2 GiB, or 50 GiB once a bucket is in use.
+ * Lowering it deletes nothing.
+ */
+export interface SetAccountFileQuotaRequest {
+  /** From 8,388,608 to 2^50. */
+  bytes: number;
+  requestId: string;
+}
+
+export interface SetAccountFileQuotaResponse {
+  revision: number;
+}
+
+export interface SetAccountFileQuotaCommand {
+  bytes: number;
+}
+
+/** Announces that a file is being copied to a folder of the bucket, or switches to that copy. */
+export interface MoveFileCommand {
+  fileId: number;
+  folder: string;
+  copied: boolean;
+  /** Of a copied file that was in the cluster. */
+  pieceSha256s: Uint8Array[];
+}
+
+/** Lets deleted files be swept in an idle chat. */
+export interface SweepFilesCommand {
+  /** Unsent files that may be old enough to go. */
+  abandonedIds: number[];
+  /** Deleted files of which the bucket has nothing left. */
+  removedIds: number[];
+}
+
 /** Reads a file, for anyone who may read its message. FILE_NOT_FOUND if deleted or unknown. */
 export interface DownloadRequest {
   /** From the message's Attachment. */
@@ -69,9 +229,12 @@ export interface DownloadResponse {
   staleMs: number;
 }
 
-/** Limits the total size of all files. The default is 8 GiB. Lowering it deletes nothing. */
+/**
+ * Limits the total size of all files. The default is 8 GiB, until a bucket is in use.
+ * Lowering it deletes nothing.
+ */
 export interface SetFileQuotaRequest {
-  /** From 8,388,608 (one file of the maximum size) to 2^50. */
+  /** From 8,388,608 to 2^50. */
   bytes: number;
   requestId: string;
 }
@@ -375,6 +538,1357 @@ export const UploadCommand: MessageFns<UploadCommand> = {
 
             message.preview = reader.bytes();
             continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseBeginUploadRequest(): BeginUploadRequest {
+  return { clientFileId: "", name: "", size: 0 };
+}
+
+export const BeginUploadRequest: MessageFns<BeginUploadRequest> = {
+  encode(message: BeginUploadRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.clientFileId !== "") {
+      writer.uint32(10).string(message.clientFileId);
+    }
+    if (message.name !== "") {
+      writer.uint32(18).string(message.name);
+    }
+    if (message.size !== 0) {
+      writeUint64(writer.uint32(24), message.size);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): BeginUploadRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseBeginUploadRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.clientFileId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.size = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseBeginUploadResponse(): BeginUploadResponse {
+  return { fileId: 0, received: 0, pieceBytesMax: 0, piecesAtOnce: 0, revision: 0 };
+}
+
+export const BeginUploadResponse: MessageFns<BeginUploadResponse> = {
+  encode(message: BeginUploadResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.fileId !== 0) {
+      writeUint64(writer.uint32(8), message.fileId);
+    }
+    if (message.received !== 0) {
+      writeUint64(writer.uint32(16), message.received);
+    }
+    if (message.pieceBytesMax !== 0) {
+      writer.uint32(24).uint32(message.pieceBytesMax);
+    }
+    if (message.piecesAtOnce !== 0) {
+      writer.uint32(32).uint32(message.piecesAtOnce);
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(40), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): BeginUploadResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseBeginUploadResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.fileId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.received = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.pieceBytesMax = reader.uint32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.piecesAtOnce = reader.uint32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseBeginUploadCommand(): BeginUploadCommand {
+  return { clientFileId: "", name: "", size: 0, folder: "" };
+}
+
+export const BeginUploadCommand: MessageFns<BeginUploadCommand> = {
+  encode(message: BeginUploadCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.clientFileId !== "") {
+      writer.uint32(10).string(message.clientFileId);
+    }
+    if (message.name !== "") {
+      writer.uint32(18).string(message.name);
+    }
+    if (message.size !== 0) {
+      writeUint64(writer.uint32(24), message.size);
+    }
+    if (message.folder !== "") {
+      writer.uint32(34).string(message.folder);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): BeginUploadCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseBeginUploadCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.clientFileId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.size = readUint64(reader);
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.folder = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseUploadPieceRequest(): UploadPieceRequest {
+  return { fileId: 0, offset: 0, data: new Uint8Array(0), sha256: new Uint8Array(0), preview: new Uint8Array(0) };
+}
+
+export const UploadPieceRequest: MessageFns<UploadPieceRequest> = {
+  encode(message: UploadPieceRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.fileId !== 0) {
+      writeUint64(writer.uint32(8), message.fileId);
+    }
+    if (message.offset !== 0) {
+      writeUint64(writer.uint32(16), message.offset);
+    }
+    if (message.data.length !== 0) {
+      writer.uint32(26).bytes(message.data);
+    }
+    if (message.sha256.length !== 0) {
+      writer.uint32(34).bytes(message.sha256);
+    }
+    if (message.preview.length !== 0) {
+      writer.uint32(42).bytes(message.preview);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): UploadPieceRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseUploadPieceRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.fileId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.offset = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.data = reader.bytes();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.sha256 = reader.bytes();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.preview = reader.bytes();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseUploadPieceResponse(): UploadPieceResponse {
+  return { received: 0, revision: 0 };
+}
+
+export const UploadPieceResponse: MessageFns<UploadPieceResponse> = {
+  encode(message: UploadPieceResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.received !== 0) {
+      writeUint64(writer.uint32(8), message.received);
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(16), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): UploadPieceResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseUploadPieceResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.received = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseUploadPieceCommand(): UploadPieceCommand {
+  return {
+    fileId: 0,
+    offset: 0,
+    size: 0,
+    data: new Uint8Array(0),
+    pieceSha256: new Uint8Array(0),
+    hashBefore: new Uint8Array(0),
+    hashAfter: new Uint8Array(0),
+    preview: new Uint8Array(0),
+  };
+}
+
+export const UploadPieceCommand: MessageFns<UploadPieceCommand> = {
+  encode(message: UploadPieceCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.fileId !== 0) {
+      writeUint64(writer.uint32(8), message.fileId);
+    }
+    if (message.offset !== 0) {
+      writeUint64(writer.uint32(16), message.offset);
+    }
+    if (message.size !== 0) {
+      writer.uint32(24).uint32(message.size);
+    }
+    if (message.data.length !== 0) {
+      writer.uint32(34).bytes(message.data);
+    }
+    if (message.pieceSha256.length !== 0) {
+      writer.uint32(42).bytes(message.pieceSha256);
+    }
+    if (message.hashBefore.length !== 0) {
+      writer.uint32(50).bytes(message.hashBefore);
+    }
+    if (message.hashAfter.length !== 0) {
+      writer.uint32(58).bytes(message.hashAfter);
+    }
+    if (message.preview.length !== 0) {
+      writer.uint32(66).bytes(message.preview);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): UploadPieceCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseUploadPieceCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.fileId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.offset = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.size = reader.uint32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.data = reader.bytes();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.pieceSha256 = reader.bytes();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.hashBefore = reader.bytes();
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.hashAfter = reader.bytes();
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.preview = reader.bytes();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCancelUploadRequest(): CancelUploadRequest {
+  return { fileId: 0 };
+}
+
+export const CancelUploadRequest: MessageFns<CancelUploadRequest> = {
+  encode(message: CancelUploadRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.fileId !== 0) {
+      writeUint64(writer.uint32(8), message.fileId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CancelUploadRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCancelUploadRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.fileId = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCancelUploadResponse(): CancelUploadResponse {
+  return { revision: 0 };
+}
+
+export const CancelUploadResponse: MessageFns<CancelUploadResponse> = {
+  encode(message: CancelUploadResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(8), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CancelUploadResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCancelUploadResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCancelUploadCommand(): CancelUploadCommand {
+  return { fileId: 0 };
+}
+
+export const CancelUploadCommand: MessageFns<CancelUploadCommand> = {
+  encode(message: CancelUploadCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.fileId !== 0) {
+      writeUint64(writer.uint32(8), message.fileId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CancelUploadCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCancelUploadCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.fileId = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseGetFileLinkRequest(): GetFileLinkRequest {
+  return { fileId: 0, consistency: 0, minRevision: 0 };
+}
+
+export const GetFileLinkRequest: MessageFns<GetFileLinkRequest> = {
+  encode(message: GetFileLinkRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.fileId !== 0) {
+      writeUint64(writer.uint32(8), message.fileId);
+    }
+    if (message.consistency !== 0) {
+      writer.uint32(16).int32(message.consistency);
+    }
+    if (message.minRevision !== 0) {
+      writeUint64(writer.uint32(24), message.minRevision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): GetFileLinkRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseGetFileLinkRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.fileId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.consistency = reader.int32() as any;
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.minRevision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseGetFileLinkResponse(): GetFileLinkResponse {
+  return { path: "", revision: 0, staleMs: 0 };
+}
+
+export const GetFileLinkResponse: MessageFns<GetFileLinkResponse> = {
+  encode(message: GetFileLinkResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.path !== "") {
+      writer.uint32(10).string(message.path);
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(16), message.revision);
+    }
+    if (message.staleMs !== 0) {
+      writeUint64(writer.uint32(24), message.staleMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): GetFileLinkResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseGetFileLinkResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.path = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.staleMs = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseListFilesRequest(): ListFilesRequest {
+  return { roomId: 0, before: 0, consistency: 0, minRevision: 0 };
+}
+
+export const ListFilesRequest: MessageFns<ListFilesRequest> = {
+  encode(message: ListFilesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.roomId !== 0) {
+      writeUint64(writer.uint32(8), message.roomId);
+    }
+    if (message.before !== 0) {
+      writeUint64(writer.uint32(16), message.before);
+    }
+    if (message.consistency !== 0) {
+      writer.uint32(24).int32(message.consistency);
+    }
+    if (message.minRevision !== 0) {
+      writeUint64(writer.uint32(32), message.minRevision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ListFilesRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseListFilesRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.roomId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.before = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.consistency = reader.int32() as any;
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.minRevision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseListFilesResponse(): ListFilesResponse {
+  return { files: [], next: 0, revision: 0, staleMs: 0 };
+}
+
+export const ListFilesResponse: MessageFns<ListFilesResponse> = {
+  encode(message: ListFilesResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.files) {
+      RoomFile.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.next !== 0) {
+      writeUint64(writer.uint32(16), message.next);
+    }
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(24), message.revision);
+    }
+    if (message.staleMs !== 0) {
+      writeUint64(writer.uint32(32), message.staleMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ListFilesResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseListFilesResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.files.push(RoomFile.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.next = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.staleMs = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseRoomFile(): RoomFile {
+  return { attachment: undefined, seq: 0, threadRootSeq: 0, authorId: 0, sentAtMs: 0 };
+}
+
+export const RoomFile: MessageFns<RoomFile> = {
+  encode(message: RoomFile, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.attachment !== undefined) {
+      Attachment.encode(message.attachment, writer.uint32(10).fork()).join();
+    }
+    if (message.seq !== 0) {
+      writeUint64(writer.uint32(16), message.seq);
+    }
+    if (message.threadRootSeq !== 0) {
+      writeUint64(writer.uint32(24), message.threadRootSeq);
+    }
+    if (message.authorId !== 0) {
+      writeUint64(writer.uint32(32), message.authorId);
+    }
+    if (message.sentAtMs !== 0) {
+      writeUint64(writer.uint32(40), message.sentAtMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RoomFile {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRoomFile();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.attachment = Attachment.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.seq = readUint64(reader);
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.threadRootSeq = readUint64(reader);
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.authorId = readUint64(reader);
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.sentAtMs = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetAccountFileQuotaRequest(): SetAccountFileQuotaRequest {
+  return { bytes: 0, requestId: "" };
+}
+
+export const SetAccountFileQuotaRequest: MessageFns<SetAccountFileQuotaRequest> = {
+  encode(message: SetAccountFileQuotaRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.bytes !== 0) {
+      writeUint64(writer.uint32(8), message.bytes);
+    }
+    if (message.requestId !== "") {
+      writer.uint32(18).string(message.requestId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetAccountFileQuotaRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetAccountFileQuotaRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.bytes = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.requestId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetAccountFileQuotaResponse(): SetAccountFileQuotaResponse {
+  return { revision: 0 };
+}
+
+export const SetAccountFileQuotaResponse: MessageFns<SetAccountFileQuotaResponse> = {
+  encode(message: SetAccountFileQuotaResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.revision !== 0) {
+      writeUint64(writer.uint32(8), message.revision);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetAccountFileQuotaResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetAccountFileQuotaResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.revision = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetAccountFileQuotaCommand(): SetAccountFileQuotaCommand {
+  return { bytes: 0 };
+}
+
+export const SetAccountFileQuotaCommand: MessageFns<SetAccountFileQuotaCommand> = {
+  encode(message: SetAccountFileQuotaCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.bytes !== 0) {
+      writeUint64(writer.uint32(8), message.bytes);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetAccountFileQuotaCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetAccountFileQuotaCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.bytes = readUint64(reader);
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseMoveFileCommand(): MoveFileCommand {
+  return { fileId: 0, folder: "", copied: false, pieceSha256s: [] };
+}
+
+export const MoveFileCommand: MessageFns<MoveFileCommand> = {
+  encode(message: MoveFileCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.fileId !== 0) {
+      writeUint64(writer.uint32(8), message.fileId);
+    }
+    if (message.folder !== "") {
+      writer.uint32(18).string(message.folder);
+    }
+    if (message.copied !== false) {
+      writer.uint32(24).bool(message.copied);
+    }
+    for (const v of message.pieceSha256s) {
+      writer.uint32(34).bytes(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MoveFileCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMoveFileCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.fileId = readUint64(reader);
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.folder = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.copied = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.pieceSha256s.push(reader.bytes());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSweepFilesCommand(): SweepFilesCommand {
+  return { abandonedIds: [], removedIds: [] };
+}
+
+export const SweepFilesCommand: MessageFns<SweepFilesCommand> = {
+  encode(message: SweepFilesCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.abandonedIds.length !== 0) {
+      writer.uint32(10).fork();
+      for (const v of message.abandonedIds) {
+        writeUint64(writer, v);
+      }
+      writer.join();
+    }
+    if (message.removedIds.length !== 0) {
+      writer.uint32(18).fork();
+      for (const v of message.removedIds) {
+        writeUint64(writer, v);
+      }
+      writer.join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SweepFilesCommand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSweepFilesCommand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag === 8) {
+              message.abandonedIds.push(readUint64(reader));
+
+              continue;
+            }
+
+            if (tag === 10) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.abandonedIds.push(readUint64(reader));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 2: {
+            if (tag === 16) {
+              message.removedIds.push(readUint64(reader));
+
+              continue;
+            }
+
+            if (tag === 18) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.removedIds.push(readUint64(reader));
+              }
+
+              continue;
+            }
+
+            break;
           }
         }
         if ((tag & 7) === 4 || tag === 0) {

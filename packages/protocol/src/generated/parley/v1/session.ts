@@ -87,10 +87,22 @@ import { ConfirmDeviceRequest, ConfirmDeviceResponse, SignInDeviceRequest, SignI
 import { OpenDirectRequest, OpenDirectResponse, OpenGroupRequest, OpenGroupResponse } from "./direct.ts";
 import { Error } from "./errors.ts";
 import {
+  BeginUploadRequest,
+  BeginUploadResponse,
+  CancelUploadRequest,
+  CancelUploadResponse,
   DownloadRequest,
   DownloadResponse,
+  GetFileLinkRequest,
+  GetFileLinkResponse,
+  ListFilesRequest,
+  ListFilesResponse,
+  SetAccountFileQuotaRequest,
+  SetAccountFileQuotaResponse,
   SetFileQuotaRequest,
   SetFileQuotaResponse,
+  UploadPieceRequest,
+  UploadPieceResponse,
   UploadRequest,
   UploadResponse,
 } from "./files.ts";
@@ -522,6 +534,12 @@ export interface Request {
     | { $case: "deleteUserGroup"; value: DeleteUserGroupRequest }
     | { $case: "listUserGroups"; value: ListUserGroupsRequest }
     | { $case: "listUserGroupMembers"; value: ListUserGroupMembersRequest }
+    | { $case: "beginUpload"; value: BeginUploadRequest }
+    | { $case: "uploadPiece"; value: UploadPieceRequest }
+    | { $case: "cancelUpload"; value: CancelUploadRequest }
+    | { $case: "getFileLink"; value: GetFileLinkRequest }
+    | { $case: "listFiles"; value: ListFilesRequest }
+    | { $case: "setAccountFileQuota"; value: SetAccountFileQuotaRequest }
     | undefined;
 }
 
@@ -662,6 +680,12 @@ export interface Reply {
     | { $case: "deleteUserGroup"; value: DeleteUserGroupResponse }
     | { $case: "listUserGroups"; value: ListUserGroupsResponse }
     | { $case: "listUserGroupMembers"; value: ListUserGroupMembersResponse }
+    | { $case: "beginUpload"; value: BeginUploadResponse }
+    | { $case: "uploadPiece"; value: UploadPieceResponse }
+    | { $case: "cancelUpload"; value: CancelUploadResponse }
+    | { $case: "getFileLink"; value: GetFileLinkResponse }
+    | { $case: "listFiles"; value: ListFilesResponse }
+    | { $case: "setAccountFileQuota"; value: SetAccountFileQuotaResponse }
     | undefined;
 }
 
@@ -1761,6 +1785,24 @@ export const Request: MessageFns<Request> = {
         break;
       case "listUserGroupMembers":
         ListUserGroupMembersRequest.encode(message.op.value, writer.uint32(1210).fork()).join();
+        break;
+      case "beginUpload":
+        BeginUploadRequest.encode(message.op.value, writer.uint32(1314).fork()).join();
+        break;
+      case "uploadPiece":
+        UploadPieceRequest.encode(message.op.value, writer.uint32(1322).fork()).join();
+        break;
+      case "cancelUpload":
+        CancelUploadRequest.encode(message.op.value, writer.uint32(1330).fork()).join();
+        break;
+      case "getFileLink":
+        GetFileLinkRequest.encode(message.op.value, writer.uint32(1338).fork()).join();
+        break;
+      case "listFiles":
+        ListFilesRequest.encode(message.op.value, writer.uint32(1346).fork()).join();
+        break;
+      case "setAccountFileQuota":
+        SetAccountFileQuotaRequest.encode(message.op.value, writer.uint32(1354).fork()).join();
         break;
     }
     return writer;
@@ -2873,6 +2915,57 @@ export const Request: MessageFns<Request> = {
             };
             continue;
           }
+          case 164: {
+            if (tag !== 1314) {
+              break;
+            }
+
+            message.op = { $case: "beginUpload", value: BeginUploadRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 165: {
+            if (tag !== 1322) {
+              break;
+            }
+
+            message.op = { $case: "uploadPiece", value: UploadPieceRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 166: {
+            if (tag !== 1330) {
+              break;
+            }
+
+            message.op = { $case: "cancelUpload", value: CancelUploadRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 167: {
+            if (tag !== 1338) {
+              break;
+            }
+
+            message.op = { $case: "getFileLink", value: GetFileLinkRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 168: {
+            if (tag !== 1346) {
+              break;
+            }
+
+            message.op = { $case: "listFiles", value: ListFilesRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 169: {
+            if (tag !== 1354) {
+              break;
+            }
+
+            message.op = {
+              $case: "setAccountFileQuota",
+              value: SetAccountFileQuotaRequest.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3291,6 +3384,24 @@ export const Reply: MessageFns<Reply> = {
         break;
       case "listUserGroupMembers":
         ListUserGroupMembersResponse.encode(message.result.value, writer.uint32(1210).fork()).join();
+        break;
+      case "beginUpload":
+        BeginUploadResponse.encode(message.result.value, writer.uint32(1314).fork()).join();
+        break;
+      case "uploadPiece":
+        UploadPieceResponse.encode(message.result.value, writer.uint32(1322).fork()).join();
+        break;
+      case "cancelUpload":
+        CancelUploadResponse.encode(message.result.value, writer.uint32(1330).fork()).join();
+        break;
+      case "getFileLink":
+        GetFileLinkResponse.encode(message.result.value, writer.uint32(1338).fork()).join();
+        break;
+      case "listFiles":
+        ListFilesResponse.encode(message.result.value, writer.uint32(1346).fork()).join();
+        break;
+      case "setAccountFileQuota":
+        SetAccountFileQuotaResponse.encode(message.result.value, writer.uint32(1354).fork()).join();
         break;
     }
     return writer;
@@ -4448,6 +4559,57 @@ export const Reply: MessageFns<Reply> = {
             message.result = {
               $case: "listUserGroupMembers",
               value: ListUserGroupMembersResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 164: {
+            if (tag !== 1314) {
+              break;
+            }
+
+            message.result = { $case: "beginUpload", value: BeginUploadResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 165: {
+            if (tag !== 1322) {
+              break;
+            }
+
+            message.result = { $case: "uploadPiece", value: UploadPieceResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 166: {
+            if (tag !== 1330) {
+              break;
+            }
+
+            message.result = { $case: "cancelUpload", value: CancelUploadResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 167: {
+            if (tag !== 1338) {
+              break;
+            }
+
+            message.result = { $case: "getFileLink", value: GetFileLinkResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 168: {
+            if (tag !== 1346) {
+              break;
+            }
+
+            message.result = { $case: "listFiles", value: ListFilesResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 169: {
+            if (tag !== 1354) {
+              break;
+            }
+
+            message.result = {
+              $case: "setAccountFileQuota",
+              value: SetAccountFileQuotaResponse.decode(reader, reader.uint32()),
             };
             continue;
           }
