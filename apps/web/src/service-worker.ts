@@ -97,8 +97,11 @@ async function page(request: Request): Promise<Response> {
   if (areOrigins(nodes) && nodes.length > 0) {
     // Matches the policy that nodes serve.
     const sources = nodes.flatMap((origin) => [origin, origin.replace(/^http/, "ws")]);
-    const directive = `connect-src 'self' ${sources.join(" ")}`;
-    headers.set("content-security-policy", policy.replace(/connect-src [^;]*/, directive));
+    const directive = `$1-src 'self' ${sources.join(" ")}`;
+    headers.set(
+      "content-security-policy",
+      policy.replace(/(connect|media|frame)-src [^;]*/g, directive),
+    );
   }
   return new Response(shell.body, { status: 200, headers });
 }

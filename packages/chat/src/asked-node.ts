@@ -59,6 +59,8 @@ export interface AskedNode {
   status(): StatusResponse;
   /** The age of this node's data in whole milliseconds, or 0 while it has a quorum (P6). */
   staleMs(): number;
+  /** The space on this node's disk that files may take. */
+  spareBytes(): Promise<number>;
   randomBytes(count: number): Uint8Array;
   /** The cluster's time. */
   wallMs(): number;

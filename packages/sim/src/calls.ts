@@ -1,5 +1,6 @@
 // What a person asks of the SDK, except sends. Each call and its outcome go into the history.
 import { createHash } from "node:crypto";
+import { STATE_VERSION_0_3_0 } from "@parley/chat";
 import {
   type Attachment,
   type CallName,
@@ -7,8 +8,20 @@ import {
   type ParleyClient,
   ParleyError,
 } from "@parley/client";
-import { downloadFile, downloadPreview, uploadFile } from "@parley/client/files";
-import { type ActivityItem, type Message, OPERATIONS, type RequestOf } from "@parley/protocol";
+import {
+  contentOf,
+  downloadFile,
+  downloadPreview,
+  uploadFile,
+  uploadStream,
+} from "@parley/client/files";
+import {
+  type ActivityItem,
+  LIMITS,
+  type Message,
+  OPERATIONS,
+  type RequestOf,
+} from "@parley/protocol";
 import { outcomeOf } from "./checkers/p7-no-errors.ts";
 import type { ClientHost } from "./client-host.ts";
 import type { History } from "./history.ts";
@@ -135,11 +148,20 @@ export class Calls {
   /** Uploads a file, and says something with it or nothing. */
   async sendFile(roomId: number, body: string, bytes: Uint8Array<ArrayBuffer>): Promise<void> {
     const clientFileId = this.#host.uuid7();
-    const { name, process } = this.#host;
+    const { name, process, sdk } = this.#host;
     try {
       const preview = bytes.subarray(0, PREVIEW_BYTES);
       const file = { clientFileId, name: `${name}'s file`, bytes, preview };
-      const uploaded = await uploadFile({ call: this.#recorded }, file, { hash });
+      const client = { call: this.#recorded };
+      // Some go as the programs of earlier releases send them.
+      const isStreamed = (sdk?.stateVersion ?? 0) >= STATE_VERSION_0_3_0 && bytes.length % 3 > 0;
+      const uploaded = isStreamed
+        ? await uploadStream(
+            { call: this.#inSmallPieces },
+            { ...file, ...contentOf(bytes) },
+            { nowMs: () => 0, willResume: false },
+          )
+        : await uploadFile(client, file, { hash });
       if (process?.alive !== true) return;
       this.#host.send(roomId, body, { files: [uploaded] }, [await hash(bytes)]);
     } catch {
@@ -164,6 +186,12 @@ export class Calls {
       if (process?.alive === true) history.download(name, attachment.fileId, reason);
     }
   }
+
+  /** So that even a small file has several pieces under way. */
+  readonly #inSmallPieces: ParleyClient["call"] = async (name, fields) => ({
+    ...(await this.#recorded(name, fields)),
+    ...(name === "beginUpload" && { pieceBytesMax: LIMITS.fileChunkBytesMax, piecesAtOnce: 4 }),
+  });
 
   /** For the SDK's file transfers: each piece is an operation of its own. */
   readonly #recorded: ParleyClient["call"] = async (name, fields = {}) => {

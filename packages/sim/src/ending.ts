@@ -136,7 +136,7 @@ export class Ending {
   content(): readonly FinalNode[] | undefined {
     const { report } = this.#parts;
     const nodes: FinalNode[] = [];
-    for (const { name, raftId, isWitness, chatDisk } of this.#runnable()) {
+    for (const { name, raftId, isWitness, bucket, chatDisk } of this.#runnable()) {
       if (isWitness) continue;
       const { opened } = chatDisk;
       const state = opened?.machine.stateHash(0);
@@ -152,7 +152,7 @@ export class Ending {
           detail: `${name}: the tables give hash ${recomputed}, the running one is ${hash}`,
         });
       }
-      const content = finalContent(opened.db, opened.reader);
+      const content = finalContent(opened.db, opened.reader, bucket?.objects);
       nodes.push({ nodeId: raftId, appliedIndex, hash, ...content });
     }
     return nodes;

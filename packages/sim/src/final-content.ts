@@ -16,11 +16,15 @@ import { unreadText } from "./checkers/unread-counts.ts";
 import type { FinalContent, FinalFile, FinalUnread, Wanted } from "./observer.ts";
 
 /** `reader`: the chat's own, whose answers are shown beside what is counted here. */
-export function finalContent(db: DatabaseSync, reader: ChatReader): FinalContent {
+export function finalContent(
+  db: DatabaseSync,
+  reader: ChatReader,
+  objects?: ReadonlyMap<string, Uint8Array>,
+): FinalContent {
   const rooms = messagesOf(db);
   return {
     rooms,
-    files: filesOf(db),
+    files: filesOf(db, objects),
     memberships: membershipsOf(db),
     unread: unreadOf(db, reader, rooms),
   };
@@ -147,9 +151,16 @@ function attachmentsOf(db: DatabaseSync): Map<number, Attachment[]> {
 }
 
 /** Files of messages, from their pieces. */
-function filesOf(db: DatabaseSync): Map<number, FinalFile> {
+function filesOf(
+  db: DatabaseSync,
+  objects?: ReadonlyMap<string, Uint8Array>,
+): Map<number, FinalFile> {
   const files = new Map<number, FinalFile>();
   const pieces = db.prepare("SELECT data FROM file_chunks WHERE file_id = ? ORDER BY at");
+  const names = db.prepare(
+    `SELECT folder || '/' || file_id || '/' || at || '-' || lower(hex(sha256)) AS name
+     FROM file_pieces JOIN bucket_files USING (file_id) WHERE file_id = ? ORDER BY at`,
+  );
   const rows = db
     .prepare("SELECT id, sha256 FROM files WHERE message_id > 0 AND dropped = 0")
     .all();
@@ -157,6 +168,7 @@ function filesOf(db: DatabaseSync): Map<number, FinalFile> {
     const fileId = Number(row.id);
     const hash = createHash("sha256");
     for (const { data } of pieces.all(fileId)) hash.update(data as Uint8Array);
+    for (const { name } of names.all(fileId)) hash.update(objects?.get(String(name)) ?? "");
     files.set(fileId, { sha256: row.sha256 as Uint8Array, actual: hash.digest() });
   }
   return files;

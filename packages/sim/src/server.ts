@@ -8,6 +8,7 @@ import type { JobFactory } from "@parley/node/job-host";
 import { BootstrapRecord, ParleyError, type Verdict } from "@parley/protocol";
 import { StorageError, WitnessStore } from "@parley/store";
 import type { Coverage } from "./coverage.ts";
+import type { Bucket } from "./jobs/bucket.ts";
 import { nodeLogger } from "./node-logger.ts";
 import type { WorldOptions } from "./options.ts";
 import { ChatDisk } from "./world/chat-disk.ts";
@@ -66,6 +67,7 @@ export interface ServerWorld {
   readonly events: ServerEvents;
   /** For each new process. */
   jobs(): readonly JobFactory[];
+  bucket?(): Bucket | undefined;
 }
 
 export type ServerState = "down" | "starting" | "up" | "lost";
@@ -250,6 +252,7 @@ export class Server {
         hasher: new SimulatedHasher(clock),
         sha256,
         push: pushPort(random),
+        bucket: this.bucket?.portFor(clock),
         logger: nodeLogger(this.name, trace, coverage),
         onDiverged: (verdict) => {
           this.diverged = verdict;
@@ -270,6 +273,10 @@ export class Server {
       },
       (error: unknown) => this.#failed(process, error),
     );
+  }
+
+  get bucket(): Bucket | undefined {
+    return this.#world.bucket?.();
   }
 
   /** The disk is lost and replaced by an empty one, while nothing runs. */

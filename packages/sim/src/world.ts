@@ -361,6 +361,7 @@ export class World {
       options,
       random: random.branch(`server ${id}`),
       events: this.#watch.eventsOf(id),
+      bucket: () => this.#jobs?.bucket,
       jobs: () => this.#jobs?.on(`n${id}`) ?? [],
     });
   }

@@ -132,7 +132,7 @@ describe.skipIf(CHROMIUM === undefined)("files", { timeout: 300_000, concurrent:
     expect((await saved(page, "photo.png")).equals(photo)).toBe(true);
     await openAccount(flo.page);
     await flo.page
-      .getByText(/Your files use [\d.]+ MB of 256 MB/)
+      .getByText(/Your files use [\d.]+ MB of 2 GB/)
       .locator(".meter > span")
       .waitFor();
     await flo.page.keyboard.press("Escape");
@@ -192,8 +192,8 @@ describe.skipIf(CHROMIUM === undefined)("files", { timeout: 300_000, concurrent:
         "each to be known for what it is",
       );
       expect(await message.getByRole("img").count()).toBe(0);
-      await chooseLarge(page, stage.cluster, "film.mp4", Buffer.alloc(9 * 1024 * 1024));
-      await page.getByText("up to 8 MB").waitFor();
+      await chooseLarge(page, stage.cluster, "film.mp4", Buffer.alloc(101 * 1024 * 1024));
+      await page.getByText("up to 100 MB").waitFor();
       expect(await page.getByRole("button", { name: "Retry" }).count()).toBe(0);
       await page.getByRole("button", { name: "Remove film.mp4" }).click();
       await choose(page, { name: "empty.txt", mimeType: "text/plain", buffer: Buffer.alloc(0) });

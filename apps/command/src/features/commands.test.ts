@@ -239,9 +239,9 @@ describe("commands for scripts", { tags: ["slow", "ci"] }, () => {
     expect([none.code, none.stderr]).toEqual([1, expect.stringContaining("no files")]);
     const missing = await run(["send", "lobby", "--file", join(folder, "missing")]);
     expect([missing.code, missing.stderr]).toEqual([1, expect.stringContaining("can't be read")]);
-    truncateSync(path, 9 * 1024 * 1024);
+    truncateSync(path, 101 * 1024 * 1024);
     const large = await run(["send", "lobby", "--file", path]);
-    expect([large.code, large.stderr]).toEqual([1, expect.stringContaining("larger than 8 MiB")]);
+    expect([large.code, large.stderr]).toEqual([1, expect.stringContaining("at most 100 MiB")]);
   });
 
   it("a photo is sent byte for byte, or on request without its camera data", SLOW, async () => {

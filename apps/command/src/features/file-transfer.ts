@@ -91,7 +91,7 @@ export async function uploadPath(
     const bytes = keepsCameraData ? whole : withoutCameraData(whole);
     return await uploadStream(
       client,
-      { clientFileId: fileIdOf(key, path, bytes), name: path, ...contentOf(new Blob([bytes])) },
+      { clientFileId: fileIdOf(key, path, bytes), name: path, ...contentOf(bytes) },
       options,
     );
   }

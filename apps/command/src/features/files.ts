@@ -6,6 +6,7 @@ import { type Commands, option } from "../framework/entry.ts";
 import { slash } from "../terminal/slash.ts";
 import { typedFolder } from "../terminal/typed-path.ts";
 import { printable } from "../text/format.ts";
+import { noteProgress } from "../text/transfer-line.ts";
 import { filesOf, saveFile, watched } from "./file-transfer.ts";
 
 export const commands: Commands = {
@@ -32,7 +33,10 @@ export const slashCommands = [
     "download the files of message N",
     async ({ client, out, open }, { seq, rest }) => {
       for (const file of await filesOf(client, open.require().id, seq)) {
-        out.note(`saved as ${printable(await saveFile(client, file, typedFolder(rest || ".")))}`);
+        const path = await saveFile(client, file, typedFolder(rest || "."), {
+          onProgress: noteProgress(out),
+        });
+        out.note(`saved as ${printable(path)}`);
       }
     },
   ),

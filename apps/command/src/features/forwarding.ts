@@ -78,7 +78,9 @@ async function forwardOf(
     const preview = file.previewSize > 0 ? await downloadPreview(client, file) : undefined;
     const key = `${clientMessageId}/${files.length}`;
     const clientFileId = fileIdOf(key, file.name, file.sha256);
-    files.push(await uploadStream(client, { ...file, clientFileId, read, preview }));
+    files.push(
+      await uploadStream(client, { ...file, clientFileId, read, preview }, { willResume: false }),
+    );
   }
   return { body, files, clientMessageId };
 }

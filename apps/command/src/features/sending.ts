@@ -29,6 +29,7 @@ import { typedFile } from "../terminal/typed-path.ts";
 import { printable } from "../text/format.ts";
 import { type Due, dueOf, WHEN_HELP } from "../text/later.ts";
 import { absencesIn, roomTitle } from "../text/rooms.ts";
+import { noteProgress } from "../text/transfer-line.ts";
 import { uploadPath, watched } from "./file-transfer.ts";
 
 /** Lines of standard input that are being sent at once. */
@@ -78,7 +79,11 @@ export const commands: Commands = {
         const files: OutboxFile[] = [];
         for (const path of paths) {
           const key = `${clientMessageId}/${files.length}`;
-          const wanted = { key, keepsCameraData: flags.cameraData };
+          const wanted = {
+            key,
+            keepsCameraData: flags.cameraData,
+            willResume: id !== undefined,
+          };
           files.push(
             await watched("Uploading", (watch) =>
               uploadPath(client, path, { ...wanted, ...watch }),
@@ -113,11 +118,15 @@ export const slashCommands = [
   slash(
     "/attach FILE [TEXT]",
     "send a file; quote names with spaces",
-    async ({ client, open, send }, args) => {
+    async ({ out, client, open, send }, args) => {
       const [path, text] = typedFile(args.all || args.fail());
       const roomId = open.require().id;
       // Scripts rely on their files arriving byte for byte.
-      const file = await uploadPath(client, path, { keepsCameraData: !process.stdin.isTTY });
+      const file = await uploadPath(client, path, {
+        keepsCameraData: !process.stdin.isTTY,
+        willResume: false,
+        onProgress: noteProgress(out),
+      });
       send(text, { files: [file] }, roomId);
     },
     completePath,

@@ -3,6 +3,7 @@ import type { FileProgress } from "@parley/client/files";
 import { size } from "./format.ts";
 
 const REDRAW_MS = 250;
+const NOTE_MS = 5_000;
 const ERASE = "\r\x1b[K";
 
 export async function withTransferLine<T>(
@@ -13,12 +14,26 @@ export async function withTransferLine<T>(
   const startMs = performance.now();
   let drawnMs = startMs;
   try {
-    return await work(({ done, size: all }) => {
+    return await work((progress) => {
       if (!stderr.isTTY || performance.now() - drawnMs < REDRAW_MS) return;
       drawnMs = performance.now();
-      stderr.write(`${ERASE}${label}: ${Math.floor((100 * done) / all)}% of ${size(all)}`);
+      stderr.write(`${ERASE}${label}: ${progressText(progress)}`);
     });
   } finally {
     if (drawnMs > startMs) stderr.write(ERASE);
   }
+}
+
+/** For the terminal chat, whose last line is the input. */
+export function noteProgress(out: { note(text: string): void }) {
+  let notedMs = performance.now();
+  return (progress: FileProgress) => {
+    if (!process.stdout.isTTY || performance.now() - notedMs < NOTE_MS) return;
+    notedMs = performance.now();
+    out.note(progressText(progress));
+  };
+}
+
+function progressText({ done, size: all }: FileProgress): string {
+  return `${Math.floor((100 * done) / all)}% of ${size(all)}`;
 }

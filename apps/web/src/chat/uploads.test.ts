@@ -12,10 +12,11 @@ interface Asked {
   readonly sha256: Uint8Array;
 }
 
-/** Accepts uploads unless `refuse` says otherwise. */
+/** A server of an earlier release. It accepts uploads unless `refuse` says otherwise. */
 function server(refuse: () => ParleyError | undefined = () => undefined) {
   const asked: Asked[] = [];
-  const call = async (_name: string, fields: Asked) => {
+  const call = async (name: string, fields: Asked) => {
+    if (name === "beginUpload") throw new ParleyError("UNKNOWN_OPERATION", "not in this release");
     asked.push(fields);
     const refusal = refuse();
     if (refusal !== undefined) throw refusal;

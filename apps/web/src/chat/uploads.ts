@@ -134,6 +134,12 @@ export class Uploads extends Store {
     this.#set(this.#uploads.filter((upload) => upload.id !== id));
   }
 
+  /** Also frees its space on the servers. If that fails, it expires there. */
+  discard(id: string): void {
+    this.remove(id);
+    this.#client.call("cancelUpload", { clientFileId: id }).catch(() => {});
+  }
+
   /** They belong to a message now. */
   clear(files: readonly OutboxFile[]): void {
     for (const { clientFileId } of files) this.remove(clientFileId);
@@ -185,7 +191,7 @@ export class Uploads extends Store {
     const turn = batch.length > 0 ? batch : this.next;
     // A file that can't be sent says so at once.
     const isDue = (one: Upload) =>
-      turn.includes(one) || !one.size || one.size > LIMITS.fileBytesMax;
+      turn.includes(one) || !one.size || one.size > LIMITS.bucketFileBytesMax;
     const due = this.#uploads.find((one) => !one.isStarted && isDue(one));
     if (due?.source) void this.#upload(due.id, due.source);
   }
@@ -195,18 +201,19 @@ export class Uploads extends Store {
     this.#running.set(id, abort);
     this.#change(id, { isStarted: true });
     try {
-      // Check before reading a huge file into memory.
-      if (source.size > LIMITS.fileBytesMax) {
-        const { fileBytesMax: limit } = LIMITS;
-        throw new ParleyError("TOO_LARGE", "the file is too large", { subject: "file", limit });
-      }
-      const { uploadFile, withoutCameraData } = await import("@parley/client/files");
-      const bytes = withoutCameraData(new Uint8Array(await source.arrayBuffer()));
+      const { contentOf, uploadStream, wholeBytesMaxOf, withoutCameraData } = await import(
+        "@parley/client/files"
+      );
+      const { name, size } = source;
+      const bytes =
+        size > wholeBytesMaxOf(name)
+          ? undefined
+          : withoutCameraData(new Uint8Array(await source.arrayBuffer()));
       // Some browsers never retry a failed import. The file then goes without a preview.
       const pictures = await import("./pictures.ts").catch(() => undefined);
-      const preview = await pictures?.previewOf(bytes);
-      const wanted = { clientFileId: id, name: source.name, bytes, preview };
-      const file = await uploadFile(this.#client, wanted, {
+      const preview = bytes && (await pictures?.previewOf(bytes));
+      const wanted = { clientFileId: id, name, preview, ...contentOf(bytes ?? source) };
+      const file = await uploadStream(this.#client, wanted, {
         signal: abort.signal,
         onProgress: ({ done, size }) => this.#change(id, { done, size }),
       });

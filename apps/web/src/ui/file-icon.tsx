@@ -1,7 +1,7 @@
-// A coloured sign for the kind of a file. It goes by the name, so it decides nothing else.
+// A coloured sign for the kind of a file. It goes by the name, which proves nothing.
 import { Icon } from "./icon.tsx";
 
-const PAGE = "M6 3h8l5 5v13H6zM14 3v5h5";
+export const PAGE = "M6 3h8l5 5v13H6zM14 3v5h5";
 
 /** Each kind's extensions, and its outline. */
 const KINDS = {
@@ -23,9 +23,14 @@ const KINDS = {
   text: ["txt|log|md", "M5 6h14M5 10h10M5 14h14M5 18h7"],
 } as const;
 
-export function FileIcon({ name }: { readonly name: string }) {
+export function kindOf(name: string) {
   const [kind = "file", [, outline = PAGE] = []] =
     Object.entries(KINDS).find(([, [ends]]) => new RegExp(`\\.(${ends})$`, "i").test(name)) ?? [];
+  return { kind, outline };
+}
+
+export function FileIcon({ name }: { readonly name: string }) {
+  const { kind, outline } = kindOf(name);
   return (
     <span className="file-icon" data-kind={kind}>
       <Icon name={{ name: kind, outline }} />

@@ -42,7 +42,7 @@ export function setBehind(behind: OpenPanel["behind"]): void {
 }
 
 /** Shows a listed message. If the panel covers the room, it makes way until Back is pressed. */
-export function showFromPanel(message: Message): void {
+export function showFromPanel(message: Pick<Message, "roomId" | "seq" | "threadRootSeq">): void {
   if (isNarrow()) setBehind({ roomId: message.roomId, path: location.pathname + location.search });
   goToMessage(message);
 }

@@ -187,7 +187,7 @@ export function correct(route: Route): void {
   changed();
 }
 
-export function goToMessage(message: Message): void {
+export function goToMessage(message: Pick<Message, "roomId" | "seq" | "threadRootSeq">): void {
   goTo(message.roomId, message.seq, message.threadRootSeq);
 }
 

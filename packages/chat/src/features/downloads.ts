@@ -12,7 +12,7 @@ import { inFlight } from "./file-quotas.ts";
 import { FILE_CHUNKS, folderOf } from "./file-store.ts";
 
 const CHUNKS_PER_DOWNLOAD = LIMITS.downloadBytesMax / LIMITS.fileChunkBytesMax;
-const LINK_MS = 60 * 60_000;
+const LINK_MINUTES = 60;
 const LINK_PURPOSE = "file link";
 const LISTED_MESSAGES = 50;
 
@@ -89,13 +89,15 @@ const download = read("download", {
   },
 });
 
+const minuteOf = (node: AskedNode) => Math.floor(node.wallMs() / 60_000);
+
 /** The name at its end is only for browsers to show. */
 const getFileLink = read("getFileLink", {
   answer: (context, account, { fileId }) => ({
     path: encodeURIComponent(readableFile(context, account.id, fileId).name),
   }),
   async complete(response, node, { accountId, sessionId }, { fileId }, caller) {
-    const grant = [fileId, accountId, sessionId, node.wallMs() + LINK_MS].join();
+    const grant = [fileId, accountId, sessionId, minuteOf(node) + LINK_MINUTES].join();
     const ticket = await node.secrets.seal(LINK_PURPOSE, grant, caller);
     response.path = `/attachments/${ticket}/${response.path}`;
   },
@@ -110,8 +112,8 @@ const linkedFile = internalRead(
 /** The file of a link, if its maker may still read it. Rejects with FILE_NOT_FOUND otherwise. */
 export async function openFileLink(node: AskedNode, ticket: string, caller: Caller) {
   const grant = node.secrets.open(LINK_PURPOSE, ticket) ?? "";
-  const [fileId = 0, accountId = 0, sessionId = 0, untilMs = 0] = grant.split(",").map(Number);
-  if (untilMs < node.wallMs() || node.accessCache.refusal(accountId, sessionId) !== undefined) {
+  const [fileId = 0, accountId = 0, sessionId = 0, end = 0] = grant.split(",").map(Number);
+  if (end <= minuteOf(node) || node.accessCache.refusal(accountId, sessionId) !== undefined) {
     throw new ParleyError(
       "FILE_NOT_FOUND",
       "This link has expired. Open the file in the chat again.",
@@ -138,6 +140,7 @@ const listFiles = read("listFiles", {
         seq,
         threadRootSeq,
         authorId,
+        author: context.account(authorId)?.username ?? "",
         sentAtMs,
       })),
     );

@@ -8,8 +8,10 @@ import type { ApplyContext } from "../state/context.ts";
 import type { AccountRow } from "../state/tables.ts";
 
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
+import { LINES } from "../text.ts";
 import {
   accountQuotaOf,
+  BY_CLIENT_ID,
   chargeOf,
   FILE_BYTES_OF_ACCOUNT,
   FILES,
@@ -91,6 +93,12 @@ export function reserveFile(
     sha256: command.sha256,
     createdAtMs: ageMs,
   };
+  // A deleted file gives up its client id, for one that no client can choose, until it is swept.
+  const deleted = db.get(BY_CLIENT_ID, account.id, command.clientFileId);
+  if (deleted)
+    db.update(FILES, deleted, {
+      clientFileId: `${deleted.id}`.padStart(LINES.fileId.bytesMax + 1),
+    });
   files.add(context, file);
   return file;
 }

@@ -267,7 +267,7 @@ test("what no message names is forgotten after a day, and there is a bound to wh
 test("an account's files have a bound, which deleting makes room under", () => {
   const { world, anna, roomId, part } = pair();
   const all = new Uint8Array(LIMITS.fileBytesMax);
-  const files = LIMITS.fileBytesPerAccountMax / LIMITS.fileBytesMax;
+  const files = LIMITS.accountQuotaBytesDefault / LIMITS.fileBytesMax;
   const seqs: number[] = [];
   for (let at = 0; at < files; at += 1) {
     // The size counts from the first chunk. For speed, the rows are marked complete.
@@ -277,7 +277,7 @@ test("an account's files have a bound, which deleting makes room under", () => {
   }
   expect(world.reason(part(anna, "more", all, 0, 1))).toBe("LIMIT_REACHED");
   // Small ones count as a piece each: there is a bound to their number too.
-  const most = LIMITS.fileBytesPerAccountMax / CHUNK;
+  const most = LIMITS.accountQuotaBytesDefault / CHUNK;
   world.db.exec(`DELETE FROM files WHERE id <> ${seqs[0]}; UPDATE files SET size = 1`);
   world.db.exec(
     `WITH RECURSIVE n (at) AS (SELECT 1 UNION ALL SELECT at + 1 FROM n WHERE at < ${most - 1})
@@ -294,7 +294,7 @@ test("all files together have a bound, which the instance's owner sets", () => {
   const setting = (bytes: number, actor: Actor = anna) =>
     setFileQuotaCommand({ bytes, requestId: world.id() }, actor);
   const all = new Uint8Array(LIMITS.fileBytesMax);
-  expect(world.accessCache.fileUse).toEqual({ kind: "files", bytes: 0, quotaBytes: 2 ** 33 });
+  expect(world.accessCache.fileUse).toMatchObject({ bytes: 0, quotaBytes: 2 ** 33 });
   expect(world.reason(setting(2 ** 24, bob))).toBe("PERMISSION_DENIED");
   expect(() => setting(2 ** 20)).toThrow("8388608–1125899906842624 bytes");
   world.ok(setting(2 ** 24));

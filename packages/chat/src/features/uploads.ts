@@ -9,7 +9,7 @@ import {
 import type { Actor } from "../actor.ts";
 import type { AskedNode, Caller } from "../asked-node.ts";
 import { equalBytes, NO_BYTES } from "../bytes.ts";
-import { ensure, isId, isWhole, tooLarge } from "../checks.ts";
+import { ensure, isId, isWhole, limitReached, tooLarge } from "../checks.ts";
 import { onePer } from "../collections.ts";
 import { internalRead, write } from "../operation.ts";
 import { RunningHash } from "../running-hash.ts";
@@ -34,6 +34,8 @@ const PACE = {
   cluster: { pieceBytesMax: LIMITS.fileChunkBytesMax, piecesAtOnce: 1 },
   bucket: { pieceBytesMax: LIMITS.filePieceBytesMax, piecesAtOnce: 8 },
 } as const;
+
+const DISK_CHECK_BYTES = 2 ** 20;
 
 const homeOf = (folder: string): Home => (folder === "" ? "cluster" : "bucket");
 
@@ -60,14 +62,13 @@ const beginUpload = write("beginUpload", {
     const { db, state } = context;
     const { clientFileId, name, size, folder } = command;
     let file = db.get(BY_CLIENT_ID, account.id, clientFileId);
-    if (file === undefined) {
+    if (file === undefined || file.dropped) {
       file = reserveFile(context, account, { ...command, sha256: NO_BYTES }, homeOf(folder));
       if (folder !== "") fileStoreOf(state).switchToBucket(context, file, folder);
     }
     if (file.name !== name || file.size !== size) {
       throw new ParleyError("ID_REUSED", "The file's id was used for another file.");
     }
-    if (file.dropped) throw new ParleyError("FILE_NOT_FOUND", "The file was deleted.");
     return { fileId: file.id, received: file.received, ...PACE[homeOf(folderOf(db, file.id))] };
   },
 });
@@ -140,8 +141,8 @@ function takePiece(node: AskedNode, request: UploadPieceRequest, caller: Caller,
       { ...request, ...content, ...hashes, size: data.length },
       actor,
     );
-    if (folder !== "")
-      await storePiece(node, { folder, fileId, at: offset, sha256: content.pieceSha256 }, data);
+    if (folder === "") await checkDisk(node, before);
+    else await storePiece(node, { folder, fileId, at: offset, sha256: content.pieceSha256 }, data);
     await ahead?.settled;
     // Also if the caller has left: what is in the bucket should count.
     return (await node.submit(command, { ...caller, signal: undefined })).response;
@@ -165,6 +166,13 @@ function takePiece(node: AskedNode, request: UploadPieceRequest, caller: Caller,
   };
   newest.set(key, own);
   return answer;
+}
+
+/** Files give way before a full disk stops messages. Each chunk is in the log and in the chat. */
+async function checkDisk(node: AskedNode, { size, received }: Progress): Promise<void> {
+  if (received % DISK_CHECK_BYTES !== 0 || (await node.spareBytes()) >= 2 * (size - received))
+    return;
+  throw limitReached("The server's disk is too full for this file.", "all_files", 0);
 }
 
 function advance(
@@ -221,12 +229,11 @@ const uploadPiece = write("uploadPiece", {
 const cancelUpload = write("cancelUpload", {
   since: STATE_VERSION_0_3_0,
   isRateLimited: true,
-  check: ({ fileId }) => ensure(isId(fileId), "A file's id must be a positive number."),
+  check: ({ clientFileId }) => checkLine(LINES.fileId, clientFileId),
   retryKey: "idempotent",
-  apply(context, account, { fileId }) {
-    const file = context.db.get(FILES.byKey, fileId);
-    if (file?.accountId === account.id && file.roomId === 0)
-      fileStoreOf(context.state).drop(context, [file]);
+  apply(context, account, { clientFileId }) {
+    const file = context.db.get(BY_CLIENT_ID, account.id, clientFileId);
+    if (file?.roomId === 0) fileStoreOf(context.state).drop(context, [file]);
   },
 });
 

@@ -33,6 +33,7 @@ export interface ServiceParts
   readonly provider?: ProviderPort | undefined;
   readonly mail?: MailPort | undefined;
   readonly bucket?: BucketPort | undefined;
+  readonly logStore?: { freeBytes(): Promise<number> };
   /** The part of the key for seals that the operator keeps outside the state. */
   readonly sealingSecret?: string | undefined;
   readonly replica: Replica;

@@ -65,6 +65,7 @@ interface Parts {
   readonly provider?: ProviderPort | undefined;
   readonly mail?: MailPort | undefined;
   readonly bucket?: BucketPort | undefined;
+  readonly logStore?: { freeBytes(): Promise<number> };
   readonly sealingSecret?: string | undefined;
   readonly failedSignIns: FailedSignIns;
   readonly apps: Apps;
@@ -225,6 +226,14 @@ export class Dispatcher implements AskedNode {
 
   staleMs(): number {
     return Math.ceil(this.#parts.replica.staleMs());
+  }
+
+  async spareBytes(): Promise<number> {
+    const { logStore, tuning } = this.#parts;
+    // At the reserve the node refuses all writes, so messages keep as much again.
+    return (
+      ((await logStore?.freeBytes()) ?? Number.POSITIVE_INFINITY) - 2 * tuning.diskReserveBytes
+    );
   }
 
   randomBytes(count: number): Uint8Array {

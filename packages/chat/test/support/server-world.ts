@@ -76,7 +76,7 @@ export class TestSink implements FrameSink {
 }
 
 export interface WorldOptions
-  extends Pick<ServiceParts, "provider" | "mail" | "bucket" | "sealingSecret"> {
+  extends Pick<ServiceParts, "provider" | "mail" | "bucket" | "logStore" | "sealingSecret"> {
   readonly tuning?: Partial<NodeTuning>;
   readonly hasher?: PasswordHasher;
   /** Nodes that share tokens through one log need different ones. */

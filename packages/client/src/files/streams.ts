@@ -3,7 +3,7 @@ import { sha256 } from "@noble/hashes/sha2.js";
 import { type Attachment, type BeginUploadResponse, LIMITS, ParleyError } from "@parley/protocol";
 import type { OutboxFile } from "../ports.ts";
 import { fileNameOf } from "../text/file-name.ts";
-import { TIMING } from "../timing.ts";
+import { QUORUM_PATIENCE_MS, TIMING } from "../timing.ts";
 import {
   type Caller,
   corrupt,
@@ -23,10 +23,13 @@ export interface FileSource extends Omit<FileToUpload, "bytes"> {
   read(offset: number, length: number): Promise<Uint8Array>;
 }
 
-export function contentOf(blob: Blob): Pick<FileSource, "size" | "read"> {
+export function contentOf(content: Blob | Uint8Array): Pick<FileSource, "size" | "read"> {
+  if (content instanceof Uint8Array) {
+    return { size: content.length, read: async (at, length) => content.subarray(at, at + length) };
+  }
   const read = async (offset: number, length: number) =>
-    new Uint8Array(await blob.slice(offset, offset + length).arrayBuffer());
-  return { size: blob.size, read };
+    new Uint8Array(await content.slice(offset, offset + length).arrayBuffer());
+  return { size: content.size, read };
 }
 
 /** Up to this size, a file of that name is worth reading whole for `withoutCameraData`. */
@@ -37,6 +40,8 @@ export function wholeBytesMaxOf(name: string): number {
 }
 
 export interface StreamOptions extends TransferOptions {
+  /** False: a failed upload frees its space at once. */
+  readonly willResume?: boolean | undefined;
   /** A monotonic clock. A simulation supplies its own. */
   readonly nowMs?: (() => number) | undefined;
 }
@@ -50,29 +55,28 @@ export async function uploadStream(
   source: FileSource,
   options: StreamOptions = {},
 ): Promise<OutboxFile> {
-  const { clientFileId, size } = source;
+  const { clientFileId, size, preview } = source;
+  const { signal, willResume = true } = options;
   const file = { clientFileId, name: fileNameOf(source.name), size };
-  // Not aborted, since only its answer tells what to cancel.
-  const begun = await client
-    .call("beginUpload", file, { deadlineMs: TIMING.writeDeadlineMs })
-    .catch((cause) => {
-      if (!["NOT_YET_SUPPORTED", "UNKNOWN_OPERATION"].includes(ParleyError.from(cause).reason))
-        throw cause;
-    });
-  if (begun === undefined) {
-    // One byte too many is enough to be refused.
-    const bytes = new Uint8Array(
-      await readExactly(source, 0, Math.min(size, LIMITS.fileBytesMax + 1)),
-    );
-    return await uploadFile(client, { ...file, bytes, preview: source.preview }, options);
-  }
   try {
-    if (begun.received < size) await sendPieces(client, source, begun, options);
+    const begun = await client.call("beginUpload", file, {
+      signal,
+      deadlineMs: TIMING.writeDeadlineMs,
+    });
+    await sendPieces(client, source, begun, options);
     return file;
   } catch (cause) {
-    if (options.signal?.aborted || ParleyError.from(cause).reason === "HASH_MISMATCH") {
+    const { reason } = ParleyError.from(cause);
+    if (reason === "NOT_YET_SUPPORTED" || reason === "UNKNOWN_OPERATION") {
+      // Older servers take small files only. One byte too many is enough to be refused.
+      const bytes = await readExactly(source, 0, Math.min(size, LIMITS.fileBytesMax + 1));
+      return await uploadFile(client, { ...file, bytes: new Uint8Array(bytes), preview }, options);
+    }
+    if (signal?.aborted || reason === "HASH_MISMATCH" || !willResume) {
       // If this fails too, the file expires.
-      await client.call("cancelUpload", { fileId: begun.fileId }).catch(() => {});
+      await client
+        .call("cancelUpload", { clientFileId }, { deadlineMs: QUORUM_PATIENCE_MS })
+        .catch(() => {});
     }
     throw cause;
   }

@@ -74,7 +74,10 @@ export async function downloadFile(
   { signal, onProgress, hash = platformSha256 }: TransferOptions = {},
 ): Promise<Uint8Array<ArrayBuffer>> {
   if (size > LIMITS.clusterFileBytesMax)
-    throw new ParleyError("TOO_LARGE", "the file is too large for memory; use downloadStream");
+    throw new ParleyError("TOO_LARGE", "the file is too large for memory; use downloadStream", {
+      subject: "file",
+      limit: LIMITS.clusterFileBytesMax,
+    });
   const bytes = new Uint8Array(size);
   for (let offset = 0; offset < size; ) {
     const { data } = await client.call("download", { fileId, offset }, { signal });

@@ -7,7 +7,12 @@ import type { Checker, FinalState, Operation, Outcome, Report } from "../observe
 const PROPERTY = "files";
 
 /** Errors that the SDK's requests never cause. */
-const NEVER: ReadonlySet<Reason> = new Set<Reason>(["TOO_LARGE", "INVALID_ARGUMENT", "ID_REUSED"]);
+const NEVER: ReadonlySet<Reason> = new Set<Reason>([
+  "TOO_LARGE",
+  "INVALID_ARGUMENT",
+  "ID_REUSED",
+  "HASH_MISMATCH",
+]);
 
 export class Files implements Checker {
   readonly property = PROPERTY;
@@ -23,7 +28,7 @@ export class Files implements Checker {
   }
 
   onOutcome({ kind, client }: Operation, outcome: Outcome): void {
-    const isUpload = kind.kind === "write" && kind.name === "upload";
+    const isUpload = kind.kind === "write" && /upload/i.test(kind.name);
     if (
       isUpload &&
       this.#isSdk(client) &&

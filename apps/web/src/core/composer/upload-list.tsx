@@ -72,7 +72,7 @@ const OneUpload = memo(({ upload, uploads }: { upload: Upload; uploads: Uploads 
       <IconButton
         icon="close"
         label={t("files.removeNamed", { name })}
-        onClick={() => uploads.remove(id)}
+        onClick={() => uploads.discard(id)}
       />
     </li>
   );

@@ -1,10 +1,11 @@
 import type { Attachment, OutboxFile } from "@parley/client/browser";
-import { lazyPart } from "../../ui/lazy.tsx";
+import { lazyPart, partOnDemand } from "../../ui/lazy.tsx";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { FileChip, isPicture, OneFile } from "./one-file.tsx";
 import { t } from "./texts.ts";
 
 const Viewer = lazyPart(async () => (await import("./picture-dialog.tsx")).PictureDialog);
+const Opened = partOnDemand(async () => (await import("./on-demand/file-dialog.tsx")).FileDialog);
 
 /** The files of a sent or unsent message. Pictures come first, as a grid, and then the cards. */
 export function Attachments({ files }: { readonly files: readonly (Attachment | OutboxFile)[] }) {
@@ -12,9 +13,17 @@ export function Attachments({ files }: { readonly files: readonly (Attachment | 
   if (files.length === 0) return null;
   const pictures = files.filter((file) => "fileId" in file).filter(isPicture);
   const show = (first: Attachment) =>
-    open(({ onClose }) => <Viewer files={pictures} first={first} onClose={onClose} />, {
-      isOfRoom: true,
-    });
+    open(
+      ({ onClose }) =>
+        isPicture(first) ? (
+          <Viewer files={pictures} first={first} onClose={onClose} />
+        ) : (
+          <Opened file={first} onClose={onClose} />
+        ),
+      {
+        isOfRoom: true,
+      },
+    );
   const others = files.filter((file) => !("fileId" in file && isPicture(file)));
   const list = (some: typeof files) =>
     some.length > 0 && (

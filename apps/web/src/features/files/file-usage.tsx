@@ -19,7 +19,8 @@ export function FileUsage() {
   );
   return (
     <>
-      {fileBytes > 0 && usage("settings.files", fileBytes, LIMITS.fileBytesPerAccountMax)}
+      {fileBytes > 0 &&
+        usage("settings.files", fileBytes, value?.fileBytesMax ?? LIMITS.fileBytesPerAccountMax)}
       {allFileBytesMax > 0 && usage("settings.allFiles", allFileBytes, allFileBytesMax)}
     </>
   );

@@ -1,9 +1,14 @@
 import type { LaterAdditions } from "../../core/feature.ts";
 import { FileUsage } from "./file-usage.tsx";
+import { FilesItem } from "./files-item.tsx";
 import { english } from "./later-texts.ts";
+
+// Early, in case the node that served the page dies.
+import("./save-file.ts").catch(() => {});
 
 export const additions: LaterAdditions = {
   settings: [{ rank: 40, group: "profile", View: FileUsage }],
+  roomMenu: [{ rank: 15, View: FilesItem, isForVisitors: true }],
   problems: {
     INVALID_ARGUMENT: { file: english["files.empty"] },
     TOO_LARGE: {

@@ -1,8 +1,8 @@
-// Shows pictures inline and offers every file for saving. The page never runs or opens a file.
+// Shows pictures inline and offers every file for saving. The page never runs a file.
 import type { Attachment } from "@parley/client/browser";
 import type { PropsWithChildren } from "react";
 import { outage } from "../../text/problem-text.ts";
-import { FileIcon } from "../../ui/file-icon.tsx";
+import { FileIcon, kindOf } from "../../ui/file-icon.tsx";
 import { fileSize, plainName } from "../../ui/format.ts";
 import { useAction, useStore } from "../../ui/hooks.ts";
 import { Alert, QuietButton } from "../../ui/parts.tsx";
@@ -16,6 +16,10 @@ const SHOWN_UNASKED_BYTES_MAX = 1024 * 1024;
 /** A guess for the layout. Only the bytes decide what is shown. */
 export function isPicture({ name, previewSize }: Attachment): boolean {
   return previewSize > 0 || /\.(png|jpe?g|jfif|gif|webp|avif)$/i.test(name);
+}
+
+function opensInPlace(name: string): boolean {
+  return /pdf|video|audio|code|text/.test(kindOf(name).kind) || /\.[ct]sv$/i.test(name);
 }
 
 export function OneFile({ file, onShow }: { file: Attachment; onShow: () => void }) {
@@ -55,7 +59,7 @@ export function OneFile({ file, onShow }: { file: Attachment; onShow: () => void
   return (
     <li>
       <FileChip file={file}>
-        {isPicture(file) && (!why || why === "large") && (
+        {(isPicture(file) ? !why || why === "large" : opensInPlace(name)) && (
           <QuietButton label={t("files.show")} aria-label={label} onClick={onShow} />
         )}
         {save}

@@ -1,5 +1,5 @@
 import type { Attachment } from "@parley/client/browser";
-import { useState } from "react";
+import { useRef, useState } from "react";
 import { useChat } from "../../ui/chat-context.ts";
 import { plainName } from "../../ui/format.ts";
 import type { Run } from "../../ui/hooks.ts";
@@ -11,14 +11,18 @@ export function SaveButton({ file, run }: { readonly file: Attachment; readonly 
   const { client } = useChat();
   const [percent, setPercent] = useState<number>();
   const name = plainName(file.name);
-  const label = t("files.saveNamed", { name });
+  const saving = useRef<AbortController>(undefined);
+  const label = t(percent === undefined ? "files.saveNamed" : "files.stopNamed", { name });
   async function save() {
+    saving.current = new AbortController();
+    const { signal } = saving.current;
+    const onProgress = ({ done }: { done: number }) =>
+      setPercent(Math.round((done / file.size) * 100));
     setPercent(0);
-    const { downloadFile } = await retryImport(() => import("@parley/client/files"));
-    const bytes = await downloadFile(client, file, {
-      onProgress: ({ done }) => setPercent(Math.round((done / file.size) * 100)),
+    const { saveFile } = await retryImport(() => import("./save-file.ts"));
+    await saveFile(client, { ...file, name }, { signal, onProgress }).catch((cause) => {
+      if (!signal.aborted) throw cause;
     });
-    offer(bytes, name);
   }
   return (
     <button
@@ -28,20 +32,14 @@ export function SaveButton({ file, run }: { readonly file: Attachment; readonly 
       aria-label={label}
       // A disabled button would lose the focus.
       aria-busy={percent !== undefined}
-      onClick={() => percent === undefined && run(save).then(() => setPercent(undefined))}
+      // The second half of a double click stops nothing.
+      onClick={({ detail }) =>
+        percent === undefined
+          ? run(save).then(() => setPercent(undefined))
+          : detail < 2 && saving.current?.abort()
+      }
     >
       {percent === undefined ? <Icon name="save" /> : t("files.saving", { percent })}
     </button>
   );
-}
-
-/** The generic type keeps the browser from interpreting the file. */
-function offer(bytes: Uint8Array<ArrayBuffer>, name: string): void {
-  const url = URL.createObjectURL(new Blob([bytes], { type: "application/octet-stream" }));
-  const link = document.createElement("a");
-  link.href = url;
-  link.download = name;
-  link.click();
-  // The browser has what it needs once the click was handled.
-  setTimeout(() => URL.revokeObjectURL(url), 60_000);
 }

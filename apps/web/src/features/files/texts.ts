@@ -9,6 +9,7 @@ export const { english, t } = catalogue({
   "files.show": "Show",
   "files.showNamed": "Show {name}",
   "files.saveNamed": "Save {name}",
+  "files.stopNamed": "Stop saving {name}",
   "files.saving": "{percent}%",
   "files.noPicture": "No preview available.",
   "files.heic": "HEIC photo. Save it to view it.",

@@ -163,9 +163,11 @@ export const MESSAGES = {
     await calls.sendFile(roomId, random.chance(0.5) ? "" : me.text("shows"), bytes);
   },
 
-  async "read-file"({ calls, random }, roomId) {
+  async "read-file"({ calls, random, client }, roomId) {
     const messages = await calls.history(roomId, false, { limit: 30 });
     const files = messages.flatMap(({ attachments }) => attachments);
     if (files.length > 0) await calls.download(random.pick(files));
+    const own = messages.find((one) => one.authorId === client.accountId && one.attachments[0]);
+    if (own && random.chance(0.5)) await calls.write("delete", { roomId, seqs: [own.seq] });
   },
 } satisfies Record<string, Activity>;

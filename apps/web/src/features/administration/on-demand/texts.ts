@@ -145,6 +145,7 @@ export const { english, t } = catalogue({
   "options.testMail": "Send a test mail to",
   "options.send": "Send",
   "options.sent": "The mail server took the mail.",
+  "options.accountQuota": "Space for each person's files, in GB",
   "options.quota": "Space for all files, in GB",
   "options.auditDays": "Days to keep the audit log",
   "options.scim": "Sync people from a directory (SCIM)",

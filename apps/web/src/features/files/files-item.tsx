@@ -1,0 +1,17 @@
+import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
+import { PAGE } from "../../ui/file-icon.tsx";
+import { partOnDemand } from "../../ui/lazy.tsx";
+import { MenuEntry } from "../../ui/menu-entry.tsx";
+import { showPanel } from "../../ui/open-panel.ts";
+import { t } from "./later-texts.ts";
+
+const Panel = partOnDemand(async () => (await import("./on-demand/files-panel.tsx")).FilesPanel);
+
+export function FilesItem() {
+  const icon = { name: "file", outline: PAGE };
+  return (
+    useIsSurelyUpgraded() && (
+      <MenuEntry icon={icon} label={t("files.of")} onSelect={() => showPanel(Panel)} />
+    )
+  );
+}

@@ -1,0 +1,12 @@
+import { catalogue } from "../../../text/catalogue.ts";
+import { english as later } from "../later-texts.ts";
+
+export const { english, t } = catalogue({
+  ...later,
+  "files.title": "Files in {room}",
+  "files.none": "No files here yet.",
+  "files.more": "Show more",
+  "files.sentBy": "{name}, {time}",
+  "files.cannotOpen": "This browser can't open this file here. Save it instead.",
+  "files.partly": "This is the first {size}. Save the file to read all of it.",
+});
