@@ -8,6 +8,7 @@ import { ROOT, type Run, writePlot, writeRun, writeSection } from "./pages.ts";
 import { crowd } from "./parts/crowd.ts";
 import { cable, failover } from "./parts/failover.ts";
 import { fanout } from "./parts/fanout.ts";
+import { files } from "./parts/files.ts";
 import { floods } from "./parts/floods.ts";
 import { growth } from "./parts/growth.ts";
 import { hostile } from "./parts/hostile.ts";
@@ -35,6 +36,7 @@ const PARTS: Record<string, Part> = {
   cable,
   fanout,
   webhooks,
+  files,
   large,
   sessions,
 };

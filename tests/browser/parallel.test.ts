@@ -13,6 +13,7 @@ import "./parallel/dialogs.ts";
 import "./parallel/everyday.ts";
 import "./parallel/file-cards.ts";
 import "./parallel/files.ts";
+import "./parallel/opened-files.ts";
 import "./parallel/finding.ts";
 import "./parallel/moderation.ts";
 import "./parallel/hard-times.ts";

@@ -17,7 +17,9 @@ import {
   type RequestOf,
 } from "@parley/protocol";
 import { beforeAll, expect, test } from "vitest";
+import { sha256Of } from "../../packages/chat/src/features/file-pieces.ts";
 import { makeRequestId } from "../../packages/chat/src/request-id.ts";
+import { MemoryBucket } from "../../packages/chat/test/support/bucket.ts";
 import { COMPANY, codeAt, FACTOR_SECRET } from "../../packages/chat/test/support/company.ts";
 import {
   FILE,
@@ -330,6 +332,21 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     await asAnn("linkProvider", { password: "ann-password", secret: SECRET, url: "{}" });
     await asRoot("setAccountActive", { username: "ann", active: false });
     await ann("finishSignOn", { secret: SECRET, url: "{}" });
+  },
+  async "an upload meets a full disk, a quota, a wrong hash and a failing bucket"() {
+    const full = await smallWorld({ logStore: { freeBytes: async () => 0 } });
+    const piece = { data: FILE.data, sha256: sha256Of(FILE.data) };
+    await full.root("uploadPiece", { ...piece, ...(await full.asRoot("beginUpload", FILE)) });
+    const bucket = new MemoryBucket();
+    const { root, asRoot, roomId } = await smallWorld({ bucket });
+    const { fileId } = await asRoot("beginUpload", FILE);
+    await root("uploadPiece", { ...FILE, fileId });
+    for (bucket.isDown of [true, false]) await root("uploadPiece", { ...piece, fileId });
+    await asRoot("send", { roomId, clientMessageId: "2", clientFileIds: [FILE.clientFileId] });
+    bucket.isDown = true;
+    await root("download", { fileId });
+    await asRoot("setFileQuota", { bytes: 2 ** 23 });
+    await root("beginUpload", { ...FILE, clientFileId: "large", size: 2 ** 24 });
   },
   async "push is turned off, and an upload has expired"() {
     const { root } = await smallWorld();

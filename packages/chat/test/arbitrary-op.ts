@@ -45,6 +45,7 @@ const maybeInvite = fc.oneof(
   { weight: 2, arbitrary: inviteSecret },
 );
 const clientId = text("m1", "m2", "m3", "m4", "m5", "constructor");
+const zeros = (...sizes: number[]) => fc.constantFrom(...sizes.map((size) => new Uint8Array(size)));
 const clientFileId = text("f1", "f2", "f3", "f4");
 const dueAtMs = fc.constantFrom(START_MS, START_MS + 500, START_MS + HOUR_MS, 0);
 /** Mostly what the prologue has left for later. */
@@ -75,6 +76,31 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     }),
   },
   { weight: 2, arbitrary: op1("setRegistration", { mode: fc.constantFrom(0, 1, 2, 3) }) },
+  op1("setAccountFileQuota", { bytes: fc.constantFrom(2 ** 23, 0) }),
+  op1("beginUpload", {
+    clientFileId,
+    name: text("b.txt", "c"),
+    size: fc.constantFrom(4, 0, 2 ** 30),
+    folder: text("", "a"),
+  }),
+  op1("uploadPiece", {
+    fileId: fc.nat(40),
+    offset: fc.constantFrom(0, 4),
+    size: fc.constant(4),
+    data: zeros(4, 0),
+    pieceSha256: zeros(0, 32),
+    hashBefore: zeros(0),
+    hashAfter: zeros(32),
+    preview: zeros(0),
+  }),
+  op1("cancelUpload", { clientFileId }),
+  op1("moveFile", {
+    fileId: fc.nat(40),
+    folder: text("a", "b"),
+    copied: fc.boolean(),
+    pieceSha256s: fc.array(zeros(32), { maxLength: 1 }),
+  }),
+  op1("sweepFiles", { abandonedIds: fc.array(fc.nat(40)), removedIds: fc.array(fc.nat(40)) }),
   op1("setFileQuota", { bytes: fc.constantFrom(2 ** 23, 2 ** 50, 2 ** 23 - 1, 0) }),
   {
     weight: 2,

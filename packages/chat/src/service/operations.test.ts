@@ -153,6 +153,12 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   const fileId = withFile?.attachments[0]?.fileId ?? 0;
   await say("bob", "download", { fileId, offset: 2 });
   await say("ann", "download", { fileId: fileId + 1 });
+  await say("bob", "listFiles", { roomId });
+  await say("bob", "getFileLink", { fileId });
+  await say("ann", "beginUpload", file);
+  await say("ann", "uploadPiece", { fileId, data });
+  await say("ann", "cancelUpload", file);
+  await say("ann", "setAccountFileQuota", { bytes: 2 ** 30 });
   await say("bob", "markThreadUnread", { roomId, seq: 4 });
   await say("bob", "thread", { roomId, threadRootSeq });
   await say("bob", "thread", { roomId, threadRootSeq: 4 });

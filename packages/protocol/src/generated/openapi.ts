@@ -1338,7 +1338,7 @@ export const OPENAPI: object = {
     "tags": [
      "Chat"
     ],
-    "description": "Begins a file of any allowed size, or finds out how far it has got. It reserves the space, and is idempotent. Send the bytes with UploadPiece. Its own errors: FILE_NOT_FOUND, LIMIT_REACHED.",
+    "description": "Begins a file of any allowed size, or finds out how far it has got. It reserves the space, and is idempotent. Send the bytes with UploadPiece. Its own errors: LIMIT_REACHED.",
     "requestBody": {
      "content": {
       "application/json": {
@@ -1371,7 +1371,7 @@ export const OPENAPI: object = {
     "tags": [
      "Chat"
     ],
-    "description": "Stores the next piece of a file. Any other piece changes nothing, so continue from `received`, at any node. The server hashes all pieces, and refuses the last one unless `sha256` fits. Its own errors: FILE_NOT_FOUND, HASH_MISMATCH, BUCKET_FAILED.",
+    "description": "Stores the next piece of a file. Any other piece changes nothing, so continue from `received`, at any node. The server hashes all pieces, and refuses the last one unless `sha256` fits. Its own errors: FILE_NOT_FOUND, HASH_MISMATCH, BUCKET_FAILED, LIMIT_REACHED.",
     "requestBody": {
      "content": {
       "application/json": {
@@ -1470,7 +1470,7 @@ export const OPENAPI: object = {
     "tags": [
      "Chat"
     ],
-    "description": "Lists the files of a room and its threads, newest first, from up to 50 messages. Its own errors: ROOM_NOT_FOUND.",
+    "description": "Lists the files of a room and its threads, newest first, from up to 50 messages. Its own errors: ROOM_NOT_FOUND, BANNED.",
     "requestBody": {
      "content": {
       "application/json": {
@@ -5687,7 +5687,7 @@ export const OPENAPI: object = {
       "type": "integer",
       "minimum": 0,
       "maximum": 9007199254740991,
-      "description": "Bytes, 1–8,388,608."
+      "description": "Bytes, from 1 to 5 GiB."
      },
      "sha256": {
       "type": "string",
@@ -7924,11 +7924,8 @@ export const OPENAPI: object = {
     "type": "object",
     "description": "Deletes a file that no message names yet, and frees its space. Does nothing to any other.",
     "properties": {
-     "file_id": {
-      "type": "integer",
-      "minimum": 0,
-      "maximum": 9007199254740991,
-      "description": "From BeginUpload."
+     "client_file_id": {
+      "type": "string"
      }
     }
    },
@@ -8057,6 +8054,10 @@ export const OPENAPI: object = {
       "type": "integer",
       "minimum": 0,
       "maximum": 9007199254740991
+     },
+     "author": {
+      "type": "string",
+      "description": "The username."
      }
     }
    },

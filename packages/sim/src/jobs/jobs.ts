@@ -2,6 +2,7 @@
 // for pushes and for later, a relay that uses the replicated cursor, and a scheduled chore.
 // A bot's app moves between the servers.
 import type { LeaderJob } from "@parley/jobs/job";
+import { filesJob } from "@parley/node/files/job";
 import type { ChatJobHost, JobFactory } from "@parley/node/job-host";
 import { laterJob } from "@parley/node/later-job";
 import { type PushServices, pushJob } from "@parley/node/push-job";
@@ -23,6 +24,7 @@ import type { Prng } from "../world/prng.ts";
 import type { Scheduler } from "../world/scheduler.ts";
 import type { Trace } from "../world/trace.ts";
 import { App } from "./app.ts";
+import { Bucket, FILES_LEAVE } from "./bucket.ts";
 import { CHORE_RECOVERY_MS, Chore } from "./chore.ts";
 import { Receivers } from "./receivers.ts";
 import { Relay } from "./relay.ts";
@@ -60,6 +62,8 @@ export interface JobsParts {
 }
 
 export class Jobs {
+  /** Half of the worlds have one. */
+  readonly bucket: Bucket | undefined;
   readonly #pushes: Pushes;
   readonly #later: Later;
   /** Of the last process on each server. */
@@ -82,6 +86,9 @@ export class Jobs {
     this.#later = new Later(report, coverage);
     this.#appEvents = new AppEvents(report, coverage);
     this.#app = new App(random.branch("app"), this.#appEvents);
+    const forBucket = random.branch("bucket");
+    this.bucket = forBucket.chance(0.5) ? new Bucket(forBucket, report, coverage) : undefined;
+    if (this.bucket) audience.add(this.bucket);
     audience.add(
       this.#pushes,
       this.#relay,
@@ -96,6 +103,9 @@ export class Jobs {
     return [
       (host) => this.#pushOn(name, host),
       laterJob,
+      // At once, however the clocks were set.
+      filesJob(Number.NEGATIVE_INFINITY),
+      ...(this.bucket ? [this.bucket.moverOn.bind(this.bucket)] : []),
       (host) => this.#relay.jobOn(name, host),
       (host) => {
         this.#hosts.set(name, host);
@@ -153,6 +163,7 @@ export class Jobs {
   /** The faults are over, for receivers too. */
   calmDown(): void {
     this.#receivers.isCalm = this.#chore.isCalm = this.#app.isCalm = true;
+    if (this.bucket) this.bucket.isCalm = true;
     this.#calmSinceUs = this.#parts.scheduler.nowUs;
   }
 
@@ -183,6 +194,11 @@ export class Jobs {
     const isStuck = () => scheduler.nowUs - startUs > DRAIN_US_MAX && overdue() !== undefined;
     await this.#within(PLANS_US_MAX, () => waiting(SOON_MS) === undefined || isStuck());
     if (isStuck()) report({ property: LATER_ONCE, detail: `item ${overdue()} never comes due` });
+    const isSwept = ({ cursors, accessCache: { fileUse } }: ChatJobHost) =>
+      !cursors.isAvailable || fileUse.unswept + fileUse.unremoved === 0;
+    if (!(await this.#within(DRAIN_US_MAX, () => this.#serving().every(isSwept)))) {
+      report({ property: FILES_LEAVE, detail: "some are never swept" });
+    }
   }
 
   async #finishApp(): Promise<void> {

@@ -2,6 +2,7 @@
 import { CHAT_MUTANTS } from "./chat.ts";
 import { CLUSTER_MUTANTS } from "./cluster.ts";
 import { DISK_MUTANTS } from "./disks.ts";
+import { FILE_MUTANTS } from "./files.ts";
 import { JOB_MUTANTS } from "./jobs.ts";
 import type { Mutant } from "./mutant.ts";
 import { QUIET_MUTANTS } from "./quiet.ts";
@@ -12,6 +13,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...CHAT_MUTANTS,
   ...QUIET_MUTANTS,
   ...JOB_MUTANTS,
+  ...FILE_MUTANTS,
 ];
 
 export function mutantNamed(name: string): Mutant {

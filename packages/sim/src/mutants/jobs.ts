@@ -6,7 +6,7 @@ const ROTA = "packages/jobs/src/rota.ts";
 const APP_LINK = "packages/chat/src/service/app-link.ts";
 const LATER = "packages/chat/src/features/later.ts";
 
-const FAILOVERS = {
+export const FAILOVERS = {
   ...onlyFaults({ "kill-leader": 2, "isolate-leader": 1, "pause-leader": 1 }, 8_000_000),
   hasJobs: true,
   upgradeAfterUs: undefined,

@@ -178,6 +178,9 @@ function Services({ team, run }: SectionProps) {
   const ask = useAsk(reload);
   const test = (email: string) =>
     client.call("testMail", { email }, { deadlineMs: LIMITS.requestTimeoutMsMax });
+  const { value: own } = useLoaded(() => client.call("getAccount"));
+  const setAccountQuota = (typed: string) =>
+    client.call("setAccountFileQuota", { bytes: Math.round(Number(typed) * GIGABYTE) });
   const setQuota = (typed: string) =>
     client.call("setFileQuota", { bytes: Math.round(Number(typed) * GIGABYTE) });
   return (
@@ -199,6 +202,15 @@ function Services({ team, run }: SectionProps) {
         }}
         defaultValue={overview && overview.fileBytesMax / GIGABYTE}
         onSave={(typed) => run(() => setQuota(typed), SAVED)}
+      />
+      <Line
+        label={t("options.accountQuota")}
+        type="number"
+        step="any"
+        min={LIMITS.fileQuotaBytesMin / GIGABYTE}
+        max={LIMITS.fileQuotaBytesMax / GIGABYTE}
+        defaultValue={own?.fileBytesMax && own.fileBytesMax / GIGABYTE}
+        onSave={(typed) => run(() => setAccountQuota(typed), SAVED)}
       />
       {isOwner && (
         <>

@@ -119,8 +119,7 @@ export interface UploadPieceCommand {
 
 /** Deletes a file that no message names yet, and frees its space. Does nothing to any other. */
 export interface CancelUploadRequest {
-  /** From BeginUpload. */
-  fileId: number;
+  clientFileId: string;
 }
 
 export interface CancelUploadResponse {
@@ -128,7 +127,7 @@ export interface CancelUploadResponse {
 }
 
 export interface CancelUploadCommand {
-  fileId: number;
+  clientFileId: string;
 }
 
 /**
@@ -171,6 +170,8 @@ export interface RoomFile {
   threadRootSeq: number;
   authorId: number;
   sentAtMs: number;
+  /** The username. */
+  author: string;
 }
 
 /**
@@ -1069,13 +1070,13 @@ export const UploadPieceCommand: MessageFns<UploadPieceCommand> = {
 };
 
 function createBaseCancelUploadRequest(): CancelUploadRequest {
-  return { fileId: 0 };
+  return { clientFileId: "" };
 }
 
 export const CancelUploadRequest: MessageFns<CancelUploadRequest> = {
   encode(message: CancelUploadRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.fileId !== 0) {
-      writeUint64(writer.uint32(8), message.fileId);
+    if (message.clientFileId !== "") {
+      writer.uint32(10).string(message.clientFileId);
     }
     return writer;
   },
@@ -1094,11 +1095,11 @@ export const CancelUploadRequest: MessageFns<CancelUploadRequest> = {
         const tag = reader.uint32();
         switch (tag >>> 3) {
           case 1: {
-            if (tag !== 8) {
+            if (tag !== 10) {
               break;
             }
 
-            message.fileId = readUint64(reader);
+            message.clientFileId = reader.string();
             continue;
           }
         }
@@ -1161,13 +1162,13 @@ export const CancelUploadResponse: MessageFns<CancelUploadResponse> = {
 };
 
 function createBaseCancelUploadCommand(): CancelUploadCommand {
-  return { fileId: 0 };
+  return { clientFileId: "" };
 }
 
 export const CancelUploadCommand: MessageFns<CancelUploadCommand> = {
   encode(message: CancelUploadCommand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.fileId !== 0) {
-      writeUint64(writer.uint32(8), message.fileId);
+    if (message.clientFileId !== "") {
+      writer.uint32(10).string(message.clientFileId);
     }
     return writer;
   },
@@ -1186,11 +1187,11 @@ export const CancelUploadCommand: MessageFns<CancelUploadCommand> = {
         const tag = reader.uint32();
         switch (tag >>> 3) {
           case 1: {
-            if (tag !== 8) {
+            if (tag !== 10) {
               break;
             }
 
-            message.fileId = readUint64(reader);
+            message.clientFileId = reader.string();
             continue;
           }
         }
@@ -1501,7 +1502,7 @@ export const ListFilesResponse: MessageFns<ListFilesResponse> = {
 };
 
 function createBaseRoomFile(): RoomFile {
-  return { attachment: undefined, seq: 0, threadRootSeq: 0, authorId: 0, sentAtMs: 0 };
+  return { attachment: undefined, seq: 0, threadRootSeq: 0, authorId: 0, sentAtMs: 0, author: "" };
 }
 
 export const RoomFile: MessageFns<RoomFile> = {
@@ -1520,6 +1521,9 @@ export const RoomFile: MessageFns<RoomFile> = {
     }
     if (message.sentAtMs !== 0) {
       writeUint64(writer.uint32(40), message.sentAtMs);
+    }
+    if (message.author !== "") {
+      writer.uint32(50).string(message.author);
     }
     return writer;
   },
@@ -1575,6 +1579,14 @@ export const RoomFile: MessageFns<RoomFile> = {
             }
 
             message.sentAtMs = readUint64(reader);
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.author = reader.string();
             continue;
           }
         }

@@ -458,7 +458,7 @@ export interface Attachment {
   fileId: number;
   /** The display name, without a path: 1–255 bytes of UTF-8. Don't infer the file's type from it. */
   name: string;
-  /** Bytes, 1–8,388,608. */
+  /** Bytes, from 1 to 5 GiB. */
   size: number;
   /** SHA-256 of the bytes, as declared by the uploader; 32 bytes. */
   sha256: Uint8Array;
