@@ -40,6 +40,7 @@ const MATRIX = {
   "POST /mail/unsubscribe/:token": "404",
   "POST /sign-on/logout": "404",
   "GET /logo/:version": "404",
+  "GET /attachments/:ticket/*": "404",
   "GET /*": "200",
 };
 

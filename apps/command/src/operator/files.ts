@@ -1,7 +1,6 @@
 // Files in a bucket: moving them there, and checking that they still are.
 import type { FilesReport } from "@parley/node/files/check";
 import { ExitCode } from "@parley/platform/exit-codes";
-import { UsageError } from "@parley/platform/usage-error";
 import {
   type CheckFilesRequest,
   type FileProblem,
@@ -9,7 +8,7 @@ import {
   type StatusResponse,
 } from "@parley/protocol";
 import { asOperator } from "../connect/kinds.ts";
-import { argument, type Commands } from "../framework/entry.ts";
+import { type Commands, group } from "../framework/entry.ts";
 import { printable, size } from "../text/format.ts";
 import { withTransferLine } from "../text/transfer-line.ts";
 import { askedToChange, change } from "./membership.ts";
@@ -18,30 +17,30 @@ import { type Asked, bestStatus } from "./status.ts";
 const PROBLEMS_SHOWN = 20;
 
 export const commands: Commands = {
-  files: asOperator({
-    help: "move all files to the bucket, while the chat runs",
-    takes: { action: argument("<action>", "move") },
-    async run({ action, ...flags }, print) {
-      if (action !== "move") throw new UsageError("usage: parley files move");
-      const from = askedToChange(flags);
-      const { files } = await bestStatus(from);
-      const moved: FilesReport = { files: 0, bytes: 0, location: "", problems: [] };
-      await withTransferLine("Moving", async (show) => {
-        for (let afterFileId = 0, done = false; !done; ) {
-          const step = await change(patient(from), "moveFiles", { afterFileId });
-          ({ afterFileId, done, location: moved.location } = step);
-          moved.files += step.files;
-          moved.bytes += step.bytes;
-          moved.problems.push(...step.problems);
-          show({
-            done: moved.bytes,
-            size: Math.max(moved.bytes, files?.clusterBytes || files?.bucketBytes || 1),
-          });
-        }
-      });
-      print(moved, `Moved ${amountOf(moved)} to ${moved.location}`, problemLines(moved.problems));
-      if (moved.problems.length > 0) process.exitCode = ExitCode.failure;
-    },
+  files: group("manage where files are kept", {
+    move: asOperator({
+      help: "move all files to the bucket, while the chat runs",
+      async run(flags, print) {
+        const from = askedToChange(flags);
+        const { files } = await bestStatus(from);
+        const moved: FilesReport = { files: 0, bytes: 0, location: "", problems: [] };
+        await withTransferLine("Moving", async (show) => {
+          for (let afterFileId = 0, done = false; !done; ) {
+            const step = await change(patient(from), "moveFiles", { afterFileId });
+            ({ afterFileId, done, location: moved.location } = step);
+            moved.files += step.files;
+            moved.bytes += step.bytes;
+            moved.problems.push(...step.problems);
+            show({
+              done: moved.bytes,
+              size: Math.max(moved.bytes, files?.clusterBytes || files?.bucketBytes || 1),
+            });
+          }
+        });
+        print(moved, `Moved ${amountOf(moved)} to ${moved.location}`, problemLines(moved.problems));
+        if (moved.problems.length > 0) process.exitCode = ExitCode.failure;
+      },
+    }),
   }),
 };
 

@@ -56,6 +56,8 @@ export const englishProblems = {
   codeRequired: "Enter the code from your authenticator app.",
   factorRequired: "Your team requires a second factor. Sign in again to add one.",
   emailTaken: "Another account has this email address.",
+  bucketFailed: "The storage for files isn't working. Try again later, or tell an admin.",
+  fileChanged: "The file changed during the upload. Try again.",
   groupGone: "That group no longer exists.",
   sealedHistory: "This room's owner left, so its earlier history stays private. Create a new room.",
   actionGone: "That button or command no longer works.",

@@ -91,6 +91,8 @@ export const PROBLEMS: Readonly<
   WRONG_CODE: "invalid",
   SECOND_FACTOR_REQUIRED: "factorRequired",
   SIGN_ON_FAILED: "invalid",
+  BUCKET_FAILED: "bucketFailed",
+  HASH_MISMATCH: "fileChanged",
   MAIL_FAILED: "invalid",
   EMAIL_TAKEN: "emailTaken",
   GROUP_NOT_FOUND: "groupGone",

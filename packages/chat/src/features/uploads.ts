@@ -29,9 +29,9 @@ import {
   type Home,
 } from "./file-store.ts";
 
-/** More chunks at once would keep other people's messages waiting in the log. */
+/** Several pieces hide a long way. They enter the log one by one, so messages get in between. */
 const PACE = {
-  cluster: { pieceBytesMax: LIMITS.fileChunkBytesMax, piecesAtOnce: 1 },
+  cluster: { pieceBytesMax: LIMITS.fileChunkBytesMax, piecesAtOnce: 4 },
   bucket: { pieceBytesMax: LIMITS.filePieceBytesMax, piecesAtOnce: 8 },
 } as const;
 

@@ -71,14 +71,15 @@ export class Bucket implements Checker {
     };
   }
 
-  moverOn({ node, clock, accessCache }: ChatJobHost): LeaderJob {
+  moverOn(host: ChatJobHost): LeaderJob {
+    const { clock, accessCache } = host;
     const step = async () => {
       const caller = {
         identity: undefined,
         remote: "",
         deadlineMs: clock.monotonicMs() + MOVE_MS_MAX,
       };
-      this.#coverage.add("files-moved", (await new Move(node, caller, () => true).after(0)).files);
+      this.#coverage.add("files-moved", (await new Move(host.node, caller, () => true).after(0)).files);
     };
     const hasWork = () => {
       const { fileUse, stateVersion } = accessCache;
