@@ -1,5 +1,5 @@
-// Files in three real servers and a real S3 server, through the command and the SDK. The tests follow
-// one team, and so depend on their order.
+// Files in three real servers and a real S3 server, through the command and the SDK. The tests
+// follow one team, and so depend on their order.
 
 import { createHash, randomBytes } from "node:crypto";
 import {

@@ -1,5 +1,8 @@
 // Attachments are transferred in parts, so a transfer resumes on another node after a failover.
+
+export type { RoomFile } from "@parley/protocol";
 export { withoutCameraData } from "@parley/protocol/picture-metadata";
+export { playableTypeOf } from "@parley/protocol/playable";
 export {
   contentOf,
   downloadRange,

@@ -1,4 +1,4 @@
-// The files that browsers play or show by themselves, and that can run nothing in the page's origin.
+// Files that browsers play or show, and that can run nothing in the page's origin.
 
 const TYPES = new Map([
   ["mp4", "video/mp4"],

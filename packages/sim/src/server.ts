@@ -4,11 +4,11 @@ import { type AppliedBatch, type CommittedEntry, STATE_VERSION } from "@parley/c
 import type { PushPort } from "@parley/chat/service";
 import type { ConfiguredNode, LogWrite, Membership, NodeIdentity } from "@parley/cluster";
 import { ChatNode } from "@parley/node";
+import type { NodePorts } from "@parley/node/config";
 import type { JobFactory } from "@parley/node/job-host";
 import { BootstrapRecord, ParleyError, type Verdict } from "@parley/protocol";
 import { StorageError, WitnessStore } from "@parley/store";
 import type { Coverage } from "./coverage.ts";
-import type { Bucket } from "./jobs/bucket.ts";
 import { nodeLogger } from "./node-logger.ts";
 import type { WorldOptions } from "./options.ts";
 import { ChatDisk } from "./world/chat-disk.ts";
@@ -67,7 +67,7 @@ export interface ServerWorld {
   readonly events: ServerEvents;
   /** For each new process. */
   jobs(): readonly JobFactory[];
-  bucket?(): Bucket | undefined;
+  bucket?(): SharedBucket | undefined;
 }
 
 export type ServerState = "down" | "starting" | "up" | "lost";
@@ -275,7 +275,7 @@ export class Server {
     );
   }
 
-  get bucket(): Bucket | undefined {
+  get bucket(): SharedBucket | undefined {
     return this.#world.bucket?.();
   }
 
@@ -459,4 +459,9 @@ export class Server {
       events.onFailed(this.id, error);
     });
   }
+}
+
+interface SharedBucket {
+  readonly objects: ReadonlyMap<string, Uint8Array>;
+  portFor(clock: NodePorts["clock"]): NodePorts["bucket"];
 }

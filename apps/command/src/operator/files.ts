@@ -1,5 +1,5 @@
 // Files in a bucket: moving them there, and checking that they still are.
-import type { FilesReport } from "@parley/node/files/check";
+
 import { ExitCode } from "@parley/platform/exit-codes";
 import {
   type CheckFilesRequest,
@@ -7,6 +7,7 @@ import {
   LIMITS,
   type StatusResponse,
 } from "@parley/protocol";
+import { checkAllFiles, type FilesReport } from "@parley/server/bucket/files-report";
 import { asOperator } from "../connect/kinds.ts";
 import { type Commands, group } from "../framework/entry.ts";
 import { printable, size } from "../text/format.ts";
@@ -56,7 +57,6 @@ export async function checkBucket(
 ): Promise<FilesReport | undefined> {
   const total = files?.bucketBytes;
   if (!total) return undefined;
-  const { checkAllFiles } = await import("@parley/node/files/check");
   return await withTransferLine("Checking files", (show) => {
     let done = 0;
     const page = async (request: CheckFilesRequest) => {

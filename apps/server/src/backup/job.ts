@@ -6,11 +6,12 @@ import type { Clock, Logger } from "@parley/cluster";
 import type { Run, ScheduledJob } from "@parley/jobs/job";
 import type { Board } from "@parley/jobs/ports";
 import type { BackupSource } from "@parley/node";
-import { checkAllFiles, checkSomeFiles } from "@parley/node/files/check";
+import { checkSomeFiles } from "@parley/node/files/check";
 import type { ChatJobHost, JobFactory } from "@parley/node/job-host";
 import { reasonOf } from "@parley/platform/errors";
 import type { BackupHead } from "@parley/protocol";
 import { isBucket } from "../bucket/bucket.ts";
+import { checkAllFiles } from "../bucket/files-report.ts";
 import type { BackupConfig } from "../config/schema.ts";
 import { encodeHead } from "./backup-file.ts";
 import {

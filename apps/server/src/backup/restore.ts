@@ -2,13 +2,14 @@
 import { constants, copyFileSync, renameSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { checkAllFiles, checkSomeFiles } from "@parley/node/files/check";
+import { checkSomeFiles } from "@parley/node/files/check";
 import { codeOf } from "@parley/platform/errors";
 import { StorageError } from "@parley/store";
 import { restoredPieces, restoreNode, restoreWitness } from "@parley/store/restore";
 import { filesBucket } from "../bucket/files-port.ts";
+import { checkAllFiles } from "../bucket/files-report.ts";
+import type { FilesConfig } from "../config/buckets.ts";
 import type { ServerNode } from "../config/load.ts";
-import type { FilesConfig } from "../config/schema.ts";
 import { type OpenBackup, verifyRest } from "./backup-file.ts";
 import { decrypterFor } from "./encryption.ts";
 import { writeOrigin } from "./origin.ts";

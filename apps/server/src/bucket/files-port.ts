@@ -2,7 +2,7 @@
 import type { BucketPort } from "@parley/chat/asked-node";
 import { reasonOf } from "@parley/platform/errors";
 import { ParleyError } from "@parley/protocol";
-import type { FilesConfig } from "../config/schema.ts";
+import type { FilesConfig } from "../config/buckets.ts";
 import type { Bucket } from "./bucket.ts";
 
 /** Less than a client gives a request, so that it hears the cause. */

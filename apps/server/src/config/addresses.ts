@@ -33,3 +33,10 @@ export function isSameAddress(one: string, other: string): boolean {
     text.toLowerCase().replace(/^(127\.0\.0\.1|\[::1\]):/, "localhost:");
   return plain(one) === plain(other);
 }
+
+/** An origin in its usual form: what browsers send as `Origin`. */
+export function originIn(value: unknown): string | undefined {
+  const url = typeof value === "string" && value.length <= 255 ? URL.parse(value) : null;
+  const isBare = url?.href === `${url?.origin}/` && !/[?#]/.test(String(value));
+  return isBare && /^https?:$/.test(url.protocol) ? url.origin : undefined;
+}

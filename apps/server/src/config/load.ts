@@ -6,6 +6,7 @@ import { type ConfiguredNode, electionMsOf } from "@parley/cluster/config";
 import { reasonOf } from "@parley/platform/errors";
 import * as v from "valibot";
 import { formatAddress } from "./addresses.ts";
+import type { FilesConfig } from "./buckets.ts";
 import { checkNodes, checkReach } from "./checks.ts";
 import type { MailConfig, SignOnConfig } from "./company.ts";
 import { ConfigError } from "./config-error.ts";
@@ -22,7 +23,6 @@ import { pathIn, strayWarning } from "./paths.ts";
 import {
   type BackupConfig,
   type ConfigFile,
-  type FilesConfig,
   fileSchema,
   joiningFileSchema,
   type LogLevel,

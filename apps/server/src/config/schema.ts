@@ -4,7 +4,8 @@ import { isIPv6 } from "node:net";
 import { DEFAULT_TUNING as TUNING } from "@parley/chat/config";
 import { attempt } from "@parley/platform/errors";
 import * as v from "valibot";
-import { parseAddress } from "./addresses.ts";
+import { originIn, parseAddress } from "./addresses.ts";
+import { bucketAccess, destinationIn, filesSettings } from "./buckets.ts";
 import { mailSettings, signOnSettings } from "./company.ts";
 import {
   AUTOPILOT_DEAD_SECONDS,
@@ -56,13 +57,6 @@ function withPortOfHost(value: unknown): unknown {
   const place = typeof host === "string" && !isIPv6(host) ? parseAddress(host) : undefined;
   const isSame = port === undefined || port === place?.port || port === `${place?.port}`;
   return place === undefined || !isSame ? value : { ...rest, ...place };
-}
-
-/** An origin in its usual form: what browsers send as `Origin`. */
-function originIn(value: unknown): string | undefined {
-  const url = typeof value === "string" && value.length <= 255 ? URL.parse(value) : null;
-  const isBare = url?.href === `${url?.origin}/` && !/[?#]/.test(String(value));
-  return isBare && /^https?:$/.test(url.protocol) ? url.origin : undefined;
 }
 
 const node = v.pipe(
@@ -121,62 +115,6 @@ const publicKey = v.custom<string>(
   (value) => typeof value === "string" && /^age1[a-z0-9]{58,4000}$/.test(value),
   "this is not a public key (age1…); create one with `parley backup-key FILE`",
 );
-
-function destinationIn(value: unknown): string | undefined {
-  if (typeof value !== "string" || value === "" || value.length > 800) return undefined;
-  const isUrl = /^\w+:\//.test(value);
-  return !isUrl || /^s3:\/\/\w[\w.-]*(\/\w[\w.-]*)*\/?$/.test(value) ? value : undefined;
-}
-
-/** An origin, and the path below it if the service has one. */
-function endpointIn(value: unknown): string | undefined {
-  const [, origin, path = ""] =
-    /^(\w+:\/\/[^/]*)((?:\/[\w.~-]{1,100}){0,8})\/?$/.exec(String(value)) ?? [];
-  return originIn(value) ?? originIn(origin)?.concat(path);
-}
-
-const bucketAccess = {
-  endpoint: v.optional(
-    about(
-      written(endpointIn, "an address such as https://s3.example.org"),
-      "The S3 service.",
-      "from the environment, or AWS",
-    ),
-  ),
-  region: v.optional(
-    about(
-      text("a region such as eu-west-1"),
-      "The bucket's region.",
-      "from the environment, or us-east-1",
-    ),
-  ),
-  credentials_file: v.optional(
-    about(
-      text("a path"),
-      "A file with the bucket's keys.",
-      "the environment, or ~/.aws/credentials",
-    ),
-  ),
-};
-
-const files = section({
-  bucket: about(
-    written(
-      (value) => (String(value).startsWith("s3://") ? destinationIn(value) : undefined),
-      "s3://bucket/prefix made of letters, digits and ._-",
-    ),
-    "Where new files go, instead of the cluster.",
-  ),
-  keep_deleted: v.optional(
-    about(
-      seconds(1, 3_660 * 86_400),
-      "How long the bucket keeps a deleted file, for the backups that name it.",
-      "as long as scheduled backups are kept, or else a minute",
-    ),
-  ),
-  ...bucketAccess,
-});
-export type FilesConfig = v.InferOutput<typeof files>;
 
 const backupSettings = section({
   to: about(
@@ -364,7 +302,7 @@ const entries = {
     ),
   }),
   backup: v.optional(backup),
-  files: v.optional(files),
+  files: v.optional(filesSettings),
   sign_on: v.optional(signOnSettings),
   mail: v.optional(mailSettings),
   sealing_secret_file: v.optional(

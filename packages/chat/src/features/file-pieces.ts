@@ -1,12 +1,12 @@
 // The pieces of files in the bucket. An object's name has its hash, so a late or repeated write can
 // never change what a row names. Apply never looks at the bucket.
 
-import { createHash } from "node:crypto";
 import { ParleyError } from "@parley/protocol";
 import type { AskedNode, BucketPort } from "../asked-node.ts";
 import { equalBytes, hexOf } from "../bytes.ts";
 import { ensure } from "../checks.ts";
 import { onePer } from "../collections.ts";
+import { sha256Of } from "../sha256.ts";
 import type { Connection } from "../sql/database.ts";
 import { FILE_PIECES, folderOf } from "./file-store.ts";
 
@@ -32,10 +32,6 @@ export function prefixOf({ folder, fileId }: Pick<Piece, "folder" | "fileId">): 
 
 export function objectOf(piece: Piece): string {
   return `${prefixOf(piece)}${piece.at}-${hexOf(piece.sha256)}`;
-}
-
-export function sha256Of(bytes: Uint8Array): Uint8Array {
-  return createHash("sha256").update(bytes).digest();
 }
 
 export function isIntact(piece: Piece, bytes: Uint8Array | undefined): bytes is Uint8Array {

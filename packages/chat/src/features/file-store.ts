@@ -16,7 +16,7 @@ export const FILES = new Table("files", {
     clientFileId: text,
     name: text,
     size: int,
-    /** Of `upload`, as the uploader claims. Of `uploadPiece`, the running hash of what is received. */
+    /** Of `upload`, as the uploader claims. Of `uploadPiece`, the hash so far. */
     sha256: blob,
     createdAtMs: int,
     /** Bytes so far. */

@@ -8,7 +8,7 @@ import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkFolder } from "./file-pieces.ts";
 import { BUCKET_FILES, FILE_PIECES, FILES, fileStoreOf, folderOf, Stage } from "./file-store.ts";
 
-/** The account's next upload ends an unsent file after a day. Without one, it may take this long. */
+/** The account's next upload ends an unsent file after a day. Without one, this does. */
 const ABANDONED_MS = 7 * LIMITS.unsentFileTtlMs;
 const SWEPT_IDS_MAX = 64;
 const MOVED_PIECES_MAX = LIMITS.clusterFileBytesMax / LIMITS.filePieceBytesMax;

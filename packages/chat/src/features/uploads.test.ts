@@ -4,8 +4,8 @@ import { describe, expect, test } from "vitest";
 import { MemoryBucket } from "../../test/support/bucket.ts";
 import { World, type WorldOptions } from "../../test/support/server-world.ts";
 import { team } from "../../test/support/team.ts";
+import { sha256Of } from "../sha256.ts";
 import { openFileLink } from "./downloads.ts";
-import { sha256Of } from "./file-pieces.ts";
 
 const CHUNK = LIMITS.fileChunkBytesMax;
 const MIB = 2 ** 20;

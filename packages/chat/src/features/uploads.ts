@@ -1,5 +1,5 @@
-// Uploads in pieces. The asked node hashes each piece, and puts it into the bucket if the file lives
-// there. The hash so far is in the state, so any node can take the next piece.
+// Uploads in pieces. The asked node hashes each piece, and puts it into the bucket if the file
+// lives there. The hash so far is in the state, so any node can take the next piece.
 import {
   LIMITS,
   ParleyError,
@@ -12,11 +12,11 @@ import { equalBytes, NO_BYTES } from "../bytes.ts";
 import { ensure, isId, isWhole, limitReached, tooLarge } from "../checks.ts";
 import { onePer } from "../collections.ts";
 import { internalRead, write } from "../operation.ts";
-import { RunningHash } from "../running-hash.ts";
+import { RunningHash, sha256Of } from "../sha256.ts";
 import type { Connection } from "../sql/database.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, validateFileName } from "../text.ts";
-import { checkFolder, sha256Of, storePiece } from "./file-pieces.ts";
+import { checkFolder, storePiece } from "./file-pieces.ts";
 import { inFlight, reserveFile } from "./file-quotas.ts";
 import {
   BY_CLIENT_ID,

@@ -1,6 +1,5 @@
-// Transfers of any size, which hold a few MiB at a time.
-import { sha256 } from "@noble/hashes/sha2.js";
 import { type Attachment, type BeginUploadResponse, LIMITS, ParleyError } from "@parley/protocol";
+import { newHash } from "../platform-hash.ts";
 import type { OutboxFile } from "../ports.ts";
 import { fileNameOf } from "../text/file-name.ts";
 import { QUORUM_PATIENCE_MS, TIMING } from "../timing.ts";
@@ -131,7 +130,7 @@ async function readExactly(source: FileSource, offset: number, length: number) {
   throw new ParleyError("INVALID_ARGUMENT", "the file's size changed during the upload");
 }
 
-/** Yields a file's bytes in order, the last ones only if the hash fits. Throws as `downloadFile`. */
+/** Yields the bytes in order, the last only if the hash fits. Throws as `downloadFile`. */
 export async function* downloadStream(
   client: Caller,
   { fileId, size, sha256: expected }: Pick<Attachment, "fileId" | "size" | "sha256">,
@@ -171,21 +170,4 @@ export async function downloadRange(
     filled += data.length;
   }
   return bytes;
-}
-
-interface Hash {
-  update(bytes: Uint8Array): unknown;
-  digest(): Uint8Array;
-}
-
-interface Host {
-  readonly process?: { getBuiltinModule?(id: "crypto"): { createHash(name: string): Hash } };
-}
-
-/** Web Crypto can't hash in parts. Node can, and much faster than a script. */
-function newHash(): Hash {
-  return (
-    (globalThis as Host).process?.getBuiltinModule?.("crypto").createHash("sha256") ??
-    sha256.create()
-  );
 }

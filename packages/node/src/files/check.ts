@@ -2,14 +2,13 @@
 import type { BucketPort } from "@parley/chat/asked-node";
 import { bucketOf, isIntact, objectOf, prefixOf } from "@parley/chat/features/file-pieces";
 import type { PiecesWanted, piecesFrom } from "@parley/chat/features/file-upkeep";
-import type { CheckFilesRequest, CheckFilesResponse, FileProblem } from "@parley/protocol";
+import type { CheckFilesRequest, CheckFilesResponse } from "@parley/protocol";
 import { sideBySide } from "./side-by-side.ts";
 
 const READ_PER_PAGE = 64;
 const LISTED_PER_PAGE = 512;
 
 type Pieces = ReturnType<typeof piecesFrom>;
-export type FilesReport = Pick<CheckFilesResponse, "files" | "bytes" | "location" | "problems">;
 
 /** Asks the bucket only if the chat names a piece there. */
 export async function checkSomeFiles(
@@ -44,20 +43,4 @@ export async function checkSomeFiles(
     location: bucket?.location ?? "",
     problems: problems.flat(),
   };
-}
-
-/** Adds up all pages. Each file is reported with its first problem. */
-export async function checkAllFiles(
-  page: (request: CheckFilesRequest) => Promise<CheckFilesResponse>,
-  deep = false,
-): Promise<FilesReport> {
-  const problems: FileProblem[] = [];
-  let [files, bytes, from] = [0, 0, { fileId: 0, offset: 0 }];
-  for (;;) {
-    const { fileId, offset, location, ...found } = await page({ ...from, deep });
-    [files, bytes, from] = [files + found.files, bytes + found.bytes, { fileId, offset }];
-    for (const one of found.problems)
-      if (one.fileId !== problems.at(-1)?.fileId) problems.push(one);
-    if (found.done) return { files, bytes, location, problems };
-  }
 }

@@ -1,5 +1,5 @@
-// Clears away what is left of deleted and abandoned files, also in an idle chat. It only ever deletes
-// in its own cluster's folder, so a restored copy leaves the original's files alone.
+// Clears away what is left of deleted and abandoned files, also in an idle chat. It only ever
+// deletes in its own cluster's folder, so a restored copy leaves the original's files alone.
 import { STATE_VERSION_0_3_0 } from "@parley/chat";
 import { bucketOf, prefixOf } from "@parley/chat/features/file-pieces";
 import { abandonedFiles, goneFiles } from "@parley/chat/features/file-upkeep";

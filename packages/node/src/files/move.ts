@@ -1,6 +1,6 @@
-// Takes files to this cluster's folder in the bucket: copy, read back, switch by a command. They come
-// from the cluster, or after a restore from the earlier cluster's folder. Nothing is remembered
-// between calls, since the bucket shows which pieces it has.
+// Takes files to this cluster's folder in the bucket: copy, read back, switch by a command. They
+// come from the cluster, or after a restore from the earlier cluster's folder. Nothing is
+// remembered between calls, since the bucket shows which pieces it has.
 import { NOBODY } from "@parley/chat";
 import type { AskedNode, Caller } from "@parley/chat/asked-node";
 import { readFileAt } from "@parley/chat/features/downloads";
@@ -10,9 +10,9 @@ import {
   objectOf,
   type Piece,
   prefixOf,
-  sha256Of,
 } from "@parley/chat/features/file-pieces";
 import { fileToMove } from "@parley/chat/features/file-upkeep";
+import { sha256Of } from "@parley/chat/sha256";
 import { LIMITS, type MoveFilesResponse, ParleyError } from "@parley/protocol";
 import { sideBySide } from "./side-by-side.ts";
 

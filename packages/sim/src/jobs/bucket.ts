@@ -1,5 +1,6 @@
-// A world's bucket for files. It is slow, refuses now and then, and loses some of its answers. A job
-// moves files there all the time. No deleted file may stay, and `Files` finds any that went too soon.
+// A world's bucket for files. It is slow, refuses now and then, and loses some of its answers. A
+// job moves files there all the time. No deleted file may stay, and `Files` finds any that went too
+// soon.
 import { type AppliedBatch, type CommittedEntry, STATE_VERSION_0_3_0 } from "@parley/chat";
 import type { BucketPort } from "@parley/chat/asked-node";
 import type { Clock } from "@parley/cluster";
@@ -79,7 +80,10 @@ export class Bucket implements Checker {
         remote: "",
         deadlineMs: clock.monotonicMs() + MOVE_MS_MAX,
       };
-      this.#coverage.add("files-moved", (await new Move(host.node, caller, () => true).after(0)).files);
+      this.#coverage.add(
+        "files-moved",
+        (await new Move(host.node, caller, () => true).after(0)).files,
+      );
     };
     const hasWork = () => {
       const { fileUse, stateVersion } = accessCache;

@@ -2,6 +2,7 @@ import type { Attachment, OutboxFile } from "@parley/client/browser";
 import { lazyPart, partOnDemand } from "../../ui/lazy.tsx";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { FileChip, isPicture, OneFile } from "./one-file.tsx";
+import { SaveButton } from "./save-button.tsx";
 import { t } from "./texts.ts";
 
 const Viewer = lazyPart(async () => (await import("./picture-dialog.tsx")).PictureDialog);
@@ -18,7 +19,7 @@ export function Attachments({ files }: { readonly files: readonly (Attachment | 
         isPicture(first) ? (
           <Viewer files={pictures} first={first} onClose={onClose} />
         ) : (
-          <Opened file={first} onClose={onClose} />
+          <Opened Save={SaveButton} file={first} onClose={onClose} />
         ),
       {
         isOfRoom: true,

@@ -1,14 +1,12 @@
 // Plays or shows one file. What is neither video, audio nor PDF is shown as plain text.
 import type { Attachment } from "@parley/client/browser";
-import { downloadRange } from "@parley/client/files";
-import { playableTypeOf } from "@parley/protocol/playable";
-import { useRef, useState } from "react";
+import { downloadRange, playableTypeOf } from "@parley/client/files";
+import { type FC, useRef, useState } from "react";
 import { useChat } from "../../../ui/chat-context.ts";
 import { fileSize, plainName } from "../../../ui/format.ts";
-import { useAction, useLoaded } from "../../../ui/hooks.ts";
+import { type Run, useAction, useLoaded } from "../../../ui/hooks.ts";
 import { type Closable, Modal } from "../../../ui/modal.tsx";
 import { Alert } from "../../../ui/parts.tsx";
-import { SaveButton } from "../save-button.tsx";
 import { linkTo } from "./link.ts";
 import { t } from "./texts.ts";
 import "./opened.css";
@@ -20,7 +18,11 @@ const RELOADS_MAX = 2;
 
 type FileProps = { readonly file: Attachment };
 
-export function FileDialog({ file, onClose }: Closable & FileProps) {
+export function FileDialog({
+  file,
+  Save,
+  onClose,
+}: Closable & FileProps & { readonly Save: FC<FileProps & { run: Run }> }) {
   const { run, problem } = useAction();
   const type = playableTypeOf(file.name);
   const View = type === undefined ? Text : type === "application/pdf" ? Pdf : Player;
@@ -31,7 +33,7 @@ export function FileDialog({ file, onClose }: Closable & FileProps) {
       </div>
       <footer>
         <Alert text={problem} />
-        <SaveButton file={file} run={run} />
+        <Save file={file} run={run} />
       </footer>
     </Modal>
   );

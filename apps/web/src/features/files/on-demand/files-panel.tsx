@@ -1,6 +1,6 @@
 // The files of whichever room is open, newest first.
 import type { Event } from "@parley/client/browser";
-import type { RoomFile } from "@parley/protocol";
+import type { RoomFile } from "@parley/client/files";
 import { useEffect, useState } from "react";
 import { useName } from "../../../core/people/names.tsx";
 import { useChat } from "../../../ui/chat-context.ts";
@@ -10,9 +10,9 @@ import { ListPanel } from "../../../ui/list-panel.tsx";
 import { closePanel, type ListPanelProps, showFromPanel } from "../../../ui/open-panel.ts";
 import { Alert, QuietButton, Status } from "../../../ui/parts.tsx";
 import { useRefresh } from "../../../ui/refresh.ts";
-import { Attachments } from "../attachments.tsx";
 import { t } from "./texts.ts";
 import "./opened.css";
+import { Added } from "../../../core/additions.tsx";
 
 /** A visitor of the room gets no events. */
 const REFRESH_MS = 30_000;
@@ -75,7 +75,7 @@ function Entry({
   const name = useName(authorId, author);
   return (
     <div className="room-file body">
-      <Attachments files={attachment ? [attachment] : []} />
+      <Added to="attachments" files={attachment ? [attachment] : []} />
       <QuietButton
         label={t("files.sentBy", { name, time: shortMoment(sentAtMs) })}
         onClick={() => showFromPanel(place)}

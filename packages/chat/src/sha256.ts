@@ -1,6 +1,11 @@
-// A SHA-256 that one node begins and another continues. Node's own can't give away its state.
+import { createHash } from "node:crypto";
 import { _SHA256 } from "@noble/hashes/sha2.js";
 
+export function sha256Of(bytes: Uint8Array): Uint8Array {
+  return createHash("sha256").update(bytes).digest();
+}
+
+/** A SHA-256 that one node begins and another continues. Node's own can't give away its state. */
 export class RunningHash extends _SHA256 {
   /** `state` is what `state()` gave after `bytes` bytes. */
   constructor(state: Uint8Array, bytes: number) {
@@ -12,7 +17,7 @@ export class RunningHash extends _SHA256 {
     this.length = bytes;
   }
 
-  /** The intermediate hash value of FIPS 180-4. It is complete only after a multiple of 64 bytes. */
+  /** The intermediate hash value of FIPS 180-4. Valid only after a multiple of 64 bytes. */
   state(): Uint8Array {
     const words = Buffer.alloc(32);
     for (const [at, word] of this.get().entries()) words.writeInt32BE(word | 0, 4 * at);
