@@ -17,8 +17,8 @@ import {
   type RequestOf,
 } from "@parley/protocol";
 import { beforeAll, expect, test } from "vitest";
-import { sha256Of } from "../../packages/chat/src/features/file-pieces.ts";
 import { makeRequestId } from "../../packages/chat/src/request-id.ts";
+import { sha256Of } from "../../packages/chat/src/sha256.ts";
 import { MemoryBucket } from "../../packages/chat/test/support/bucket.ts";
 import { COMPANY, codeAt, FACTOR_SECRET } from "../../packages/chat/test/support/company.ts";
 import {
