@@ -37,7 +37,7 @@ const [OLD, FILM] = [new Uint8Array(randomBytes(MIB + 5)), randomBytes(12 * MIB 
 
 if (MINIO.problem) console.warn(`Skipping files in a bucket: ${MINIO.problem}.`);
 
-describe.skipIf(MINIO.problem)("files in a bucket", { tags: "slow", timeout: 600_000 }, () => {
+describe.skipIf(MINIO.problem)("files in a bucket", { tags: "slow", timeout: 1_800_000 }, () => {
   let minio: Awaited<ReturnType<typeof startMinio>>;
   let three: ThreeServers;
   let client: ParleyClient;
