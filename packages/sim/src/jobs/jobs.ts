@@ -62,8 +62,8 @@ export interface JobsParts {
 }
 
 export class Jobs {
-  /** Half of the worlds have one. */
-  readonly bucket: Bucket | undefined;
+  /** Worlds without jobs keep their files in the cluster. */
+  readonly bucket: Bucket;
   readonly #pushes: Pushes;
   readonly #later: Later;
   /** Of the last process on each server. */
@@ -86,9 +86,8 @@ export class Jobs {
     this.#later = new Later(report, coverage);
     this.#appEvents = new AppEvents(report, coverage);
     this.#app = new App(random.branch("app"), this.#appEvents);
-    const forBucket = random.branch("bucket");
-    this.bucket = forBucket.chance(0.5) ? new Bucket(forBucket, report, coverage) : undefined;
-    if (this.bucket) audience.add(this.bucket);
+    this.bucket = new Bucket(random.branch("bucket"), report, coverage);
+    audience.add(this.bucket);
     audience.add(
       this.#pushes,
       this.#relay,
@@ -105,7 +104,7 @@ export class Jobs {
       laterJob,
       // At once, however the clocks were set.
       filesJob(Number.NEGATIVE_INFINITY),
-      ...(this.bucket ? [this.bucket.moverOn.bind(this.bucket)] : []),
+      (host) => this.bucket.moverOn(host),
       (host) => this.#relay.jobOn(name, host),
       (host) => {
         this.#hosts.set(name, host);
@@ -163,7 +162,7 @@ export class Jobs {
   /** The faults are over, for receivers too. */
   calmDown(): void {
     this.#receivers.isCalm = this.#chore.isCalm = this.#app.isCalm = true;
-    if (this.bucket) this.bucket.isCalm = true;
+    this.bucket.isCalm = true;
     this.#calmSinceUs = this.#parts.scheduler.nowUs;
   }
 

@@ -2,20 +2,22 @@
 import { FAILOVERS } from "./jobs.ts";
 import type { Mutant } from "./mutant.ts";
 
+const BRIEF = { ...FAILOVERS, activeUs: 20_000_000 };
+
 export const FILE_MUTANTS: readonly Mutant[] = [
   {
-    name: "piece-recorded-unstored",
-    what: "a piece counts although the bucket has refused it",
+    name: "file-moved-uncopied",
+    what: "a file is switched to the bucket without its first piece",
     edits: [
       {
-        file: "packages/chat/src/features/file-pieces.ts",
-        search: "bytes).catch(unavailable)",
-        replacement: "bytes).catch(() => {})",
+        file: "packages/node/src/files/move.ts",
+        search: "if (!present.has(objectOf(piece)))",
+        replacement: "if (at > 0)",
       },
     ],
     caughtBy: ["files"],
-    seedsMax: 60,
-    worlds: FAILOVERS,
+    seedsMax: 20,
+    worlds: BRIEF,
   },
   {
     name: "deleted-file-forgotten",
@@ -28,7 +30,7 @@ export const FILE_MUTANTS: readonly Mutant[] = [
       },
     ],
     caughtBy: ["deleted files leave"],
-    seedsMax: 60,
-    worlds: FAILOVERS,
+    seedsMax: 20,
+    worlds: BRIEF,
   },
 ];
