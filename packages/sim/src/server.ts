@@ -4,6 +4,7 @@ import { type AppliedBatch, type CommittedEntry, STATE_VERSION } from "@parley/c
 import type { PushPort } from "@parley/chat/service";
 import type { ConfiguredNode, LogWrite, Membership, NodeIdentity } from "@parley/cluster";
 import { ChatNode } from "@parley/node";
+import type { NodePorts } from "@parley/node/config";
 import type { JobFactory } from "@parley/node/job-host";
 import { BootstrapRecord, ParleyError, type Verdict } from "@parley/protocol";
 import { StorageError, WitnessStore } from "@parley/store";
@@ -66,6 +67,7 @@ export interface ServerWorld {
   readonly events: ServerEvents;
   /** For each new process. */
   jobs(): readonly JobFactory[];
+  bucket?(): SharedBucket | undefined;
 }
 
 export type ServerState = "down" | "starting" | "up" | "lost";
@@ -250,6 +252,7 @@ export class Server {
         hasher: new SimulatedHasher(clock),
         sha256,
         push: pushPort(random),
+        bucket: this.bucket?.portFor(clock),
         logger: nodeLogger(this.name, trace, coverage),
         onDiverged: (verdict) => {
           this.diverged = verdict;
@@ -270,6 +273,10 @@ export class Server {
       },
       (error: unknown) => this.#failed(process, error),
     );
+  }
+
+  get bucket(): SharedBucket | undefined {
+    return this.#world.bucket?.();
   }
 
   /** The disk is lost and replaced by an empty one, while nothing runs. */
@@ -452,4 +459,9 @@ export class Server {
       events.onFailed(this.id, error);
     });
   }
+}
+
+interface SharedBucket {
+  readonly objects: ReadonlyMap<string, Uint8Array>;
+  portFor(clock: NodePorts["clock"]): NodePorts["bucket"];
 }

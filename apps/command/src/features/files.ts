@@ -6,7 +6,8 @@ import { type Commands, option } from "../framework/entry.ts";
 import { slash } from "../terminal/slash.ts";
 import { typedFolder } from "../terminal/typed-path.ts";
 import { printable } from "../text/format.ts";
-import { filesOf, saveFile } from "./file-transfer.ts";
+import { noteProgress } from "../text/transfer-line.ts";
+import { filesOf, saveFile, watched } from "./file-transfer.ts";
 
 export const commands: Commands = {
   save: inRoom({
@@ -18,7 +19,9 @@ export const commands: Commands = {
     async run({ seq, to }, { client, call, print, roomId }) {
       const files = await filesOf({ call }, roomId, seq);
       const paths: string[] = [];
-      for (const file of files) paths.push(await saveFile(client, file, to));
+      for (const file of files) {
+        paths.push(await watched("Downloading", (watch) => saveFile(client, file, to, watch)));
+      }
       print({ paths }, paths.map(printable));
     },
   }),
@@ -30,7 +33,10 @@ export const slashCommands = [
     "download the files of message N",
     async ({ client, out, open }, { seq, rest }) => {
       for (const file of await filesOf(client, open.require().id, seq)) {
-        out.note(`saved as ${printable(await saveFile(client, file, typedFolder(rest || ".")))}`);
+        const path = await saveFile(client, file, typedFolder(rest || "."), {
+          onProgress: noteProgress(out),
+        });
+        out.note(`saved as ${printable(path)}`);
       }
     },
   ),

@@ -4,7 +4,8 @@ import { isIPv6 } from "node:net";
 import { DEFAULT_TUNING as TUNING } from "@parley/chat/config";
 import { attempt } from "@parley/platform/errors";
 import * as v from "valibot";
-import { parseAddress } from "./addresses.ts";
+import { originIn, parseAddress } from "./addresses.ts";
+import { bucketAccess, destinationIn, filesSettings } from "./buckets.ts";
 import { mailSettings, signOnSettings } from "./company.ts";
 import {
   AUTOPILOT_DEAD_SECONDS,
@@ -56,13 +57,6 @@ function withPortOfHost(value: unknown): unknown {
   const place = typeof host === "string" && !isIPv6(host) ? parseAddress(host) : undefined;
   const isSame = port === undefined || port === place?.port || port === `${place?.port}`;
   return place === undefined || !isSame ? value : { ...rest, ...place };
-}
-
-/** An origin in its usual form: what browsers send as `Origin`. */
-function originIn(value: unknown): string | undefined {
-  const url = typeof value === "string" && value.length <= 255 ? URL.parse(value) : null;
-  const isBare = url?.href === `${url?.origin}/` && !/[?#]/.test(String(value));
-  return isBare && /^https?:$/.test(url.protocol) ? url.origin : undefined;
 }
 
 const node = v.pipe(
@@ -122,19 +116,6 @@ const publicKey = v.custom<string>(
   "this is not a public key (age1…); create one with `parley backup-key FILE`",
 );
 
-function destinationIn(value: unknown): string | undefined {
-  if (typeof value !== "string" || value === "" || value.length > 800) return undefined;
-  const isUrl = /^\w+:\//.test(value);
-  return !isUrl || /^s3:\/\/\w[\w.-]*(\/\w[\w.-]*)*\/?$/.test(value) ? value : undefined;
-}
-
-/** An origin, and the path below it if the service has one. */
-function endpointIn(value: unknown): string | undefined {
-  const [, origin, path = ""] =
-    /^(\w+:\/\/[^/]*)((?:\/[\w.~-]{1,100}){0,8})\/?$/.exec(String(value)) ?? [];
-  return originIn(value) ?? originIn(origin)?.concat(path);
-}
-
 const backupSettings = section({
   to: about(
     written(destinationIn, "a folder, or s3://bucket/prefix made of letters, digits and ._-"),
@@ -158,27 +139,7 @@ const backupSettings = section({
       "no encryption",
     ),
   ),
-  endpoint: v.optional(
-    about(
-      written(endpointIn, "an address such as https://s3.example.org"),
-      "The S3 service.",
-      "from the environment, or AWS",
-    ),
-  ),
-  region: v.optional(
-    about(
-      text("a region such as eu-west-1"),
-      "The bucket's region.",
-      "from the environment, or us-east-1",
-    ),
-  ),
-  credentials_file: v.optional(
-    about(
-      text("a path"),
-      "A file with the bucket's keys.",
-      "the environment, or ~/.aws/credentials",
-    ),
-  ),
+  ...bucketAccess,
 });
 /** Once `to` is an absolute path, nobody could tell that it said `host:/folder`. */
 const backup = v.pipe(
@@ -341,6 +302,7 @@ const entries = {
     ),
   }),
   backup: v.optional(backup),
+  files: v.optional(filesSettings),
   sign_on: v.optional(signOnSettings),
   mail: v.optional(mailSettings),
   sealing_secret_file: v.optional(

@@ -19,6 +19,7 @@ import { type Actor, NOBODY } from "../actor.ts";
 import type {
   Apps,
   AskedNode,
+  BucketPort,
   Caller,
   Freshness,
   MailPort,
@@ -63,6 +64,8 @@ interface Parts {
   readonly push?: PushPort | undefined;
   readonly provider?: ProviderPort | undefined;
   readonly mail?: MailPort | undefined;
+  readonly bucket?: BucketPort | undefined;
+  readonly logStore?: { freeBytes(): Promise<number> };
   readonly sealingSecret?: string | undefined;
   readonly failedSignIns: FailedSignIns;
   readonly apps: Apps;
@@ -78,6 +81,7 @@ export class Dispatcher implements AskedNode {
   readonly push: PushPort | undefined;
   readonly provider: ProviderPort | undefined;
   readonly mail: MailPort | undefined;
+  readonly bucket: BucketPort | undefined;
   readonly secrets: Seals;
   readonly apps: Apps;
   readonly pendingUploads = new CountMap<number>();
@@ -93,6 +97,7 @@ export class Dispatcher implements AskedNode {
     this.push = parts.push;
     this.provider = parts.provider;
     this.mail = parts.mail;
+    this.bucket = parts.bucket;
     this.secrets = new Seals(this, parts.sealingSecret);
     this.apps = parts.apps;
     this.credentials = new Credentials({ ...parts, submit: this.submit.bind(this) });
@@ -223,6 +228,14 @@ export class Dispatcher implements AskedNode {
     return Math.ceil(this.#parts.replica.staleMs());
   }
 
+  async spareBytes(): Promise<number> {
+    const { logStore, tuning } = this.#parts;
+    // At the reserve the node refuses all writes, so messages keep as much again.
+    return (
+      ((await logStore?.freeBytes()) ?? Number.POSITIVE_INFINITY) - 2 * tuning.diskReserveBytes
+    );
+  }
+
   randomBytes(count: number): Uint8Array {
     return this.#parts.random.bytes(count);
   }
@@ -269,7 +282,8 @@ export class Dispatcher implements AskedNode {
     let { response } = expectAnswer(answer, "response", operation);
     if (rules.complete !== undefined) {
       const message = rules.response.decode(response);
-      rules.complete(message, this, actor);
+      const completing = rules.complete(message, this, actor, asked, caller);
+      if (completing !== undefined) await completing;
       response = encode(rules.response, message);
     }
     // The age of the data (P6). Joined messages merge, so it is appended without decoding.

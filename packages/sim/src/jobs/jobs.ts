@@ -2,6 +2,7 @@
 // retention and later, a relay that uses the replicated cursor, and a scheduled chore.
 // A bot's app moves between the servers.
 import type { LeaderJob } from "@parley/jobs/job";
+import { filesJob } from "@parley/node/files/job";
 import type { ChatJobHost, JobFactory } from "@parley/node/job-host";
 import { laterJob } from "@parley/node/later-job";
 import { type PushServices, pushJob } from "@parley/node/push-job";
@@ -26,6 +27,7 @@ import type { Prng } from "../world/prng.ts";
 import type { Scheduler } from "../world/scheduler.ts";
 import type { Trace } from "../world/trace.ts";
 import { App } from "./app.ts";
+import { Bucket, FILES_LEAVE } from "./bucket.ts";
 import { CHORE_RECOVERY_MS, Chore } from "./chore.ts";
 import { Receivers } from "./receivers.ts";
 import { Relay } from "./relay.ts";
@@ -63,6 +65,8 @@ export interface JobsParts {
 }
 
 export class Jobs {
+  /** Worlds without jobs keep their files in the cluster. */
+  readonly bucket: Bucket;
   readonly #pushes: Pushes;
   readonly #later: Later;
   readonly #expiry: Expiry;
@@ -87,6 +91,8 @@ export class Jobs {
     this.#expiry = new Expiry(report, coverage);
     this.#appEvents = new AppEvents(report, coverage);
     this.#app = new App(random.branch("app"), this.#appEvents);
+    this.bucket = new Bucket(random.branch("bucket"), report, coverage);
+    audience.add(this.bucket);
     audience.add(
       this.#pushes,
       this.#relay,
@@ -102,6 +108,9 @@ export class Jobs {
     return [
       (host) => this.#pushOn(name, host),
       laterJob,
+      // At once, however the clocks were set.
+      filesJob(Number.NEGATIVE_INFINITY),
+      (host) => this.bucket.moverOn(host),
       retentionJob,
       (host) => this.#relay.jobOn(name, host),
       (host) => {
@@ -162,6 +171,7 @@ export class Jobs {
   /** The faults are over, for receivers too. */
   calmDown(): void {
     this.#receivers.isCalm = this.#chore.isCalm = this.#app.isCalm = true;
+    this.bucket.isCalm = true;
     this.#calmSinceUs = this.#parts.scheduler.nowUs;
   }
 
@@ -197,6 +207,11 @@ export class Jobs {
     const isStuck = () => scheduler.nowUs - startUs > DRAIN_US_MAX && overdue() !== undefined;
     await this.#within(PLANS_US_MAX, () => waiting(SOON_MS) === undefined || isStuck());
     if (isStuck()) report({ property: LATER_ONCE, detail: `item ${overdue()} never comes due` });
+    const isSwept = ({ cursors, accessCache: { fileUse } }: ChatJobHost) =>
+      !cursors.isAvailable || fileUse.unswept + fileUse.unremoved === 0;
+    if (!(await this.#within(DRAIN_US_MAX, () => this.#serving().every(isSwept)))) {
+      report({ property: FILES_LEAVE, detail: "some are never swept" });
+    }
   }
 
   async #finishApp(): Promise<void> {
