@@ -73,6 +73,7 @@ const LAYERS = {
     "reflect-metadata",
     "string-width",
     "valibot",
+    "yauzl",
   ],
   "apps/dev": [
     "@parley/client",
@@ -89,6 +90,7 @@ const LAYERS = {
   "apps/parley": ["@parley/command", "@parley/dev", "@parley/platform", "commander"],
   "apps/web": [
     "@parley/client/browser",
+    "@parley/client/export",
     "@parley/client/files",
     "@parley/protocol/text",
     "react",
@@ -114,6 +116,7 @@ const EXTRA_IMPORTS = {
   "packages/chat/src/features/avatars": ["image-size/*"],
   "packages/chat/src/search/segments": ["node:zlib"],
   "packages/client/src/transports/grpc": ["@grpc/grpc-js", "node:*"],
+  "packages/client/src/export/": ["client-zip"],
   "packages/client/src/file-outbox": ["node:*"],
   "packages/client/src/browser/": ["idb"],
   "packages/client/src/platform": ["@noble/hashes/*"],

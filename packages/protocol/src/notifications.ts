@@ -105,7 +105,7 @@ function reasonFor(occasion: Occasion, recipient: Recipient): WhyTold | undefine
   const { accountId, level } = recipient;
   if (occasion.kind === "added") return level < LEVELS.mentions ? "added" : undefined;
   const { deleted, mentions, mentionsRoom, threadRootSeq, body } = occasion.message;
-  if (deleted) return undefined;
+  if (deleted || occasion.message.imported) return undefined;
   // The reply itself has told its followers, among them those whom it names.
   if (isRoomCopy(occasion.message) && recipient.follows(occasion.message.replyToSeq))
     return undefined;

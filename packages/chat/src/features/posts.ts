@@ -154,7 +154,7 @@ function asMessage(command: PostCommand): NewMessage {
   return { ...command, card: orNull(command.card), replyToSeq: 0, afterClientMessageId: "" };
 }
 
-function orNull(card: Uint8Array): Uint8Array | null {
+export function orNull(card: Uint8Array): Uint8Array | null {
   return card.length === 0 ? null : card;
 }
 
@@ -163,7 +163,7 @@ function checkCardBytes({ length }: Uint8Array): void {
   if (length > max) throw tooLarge(`A card can be at most ${max} bytes.`, "message", max);
 }
 
-function checkContent({ card: bytes, source }: Pick<PostCommand, "card" | "source">): void {
+export function checkContent({ card: bytes, source }: Pick<PostCommand, "card" | "source">): void {
   const { postSourceBytesMax: sourceMax, cardElementsMax: max } = LIMITS;
   if (utf8Length(source) > sourceMax) throw tooLarge(`A source can be at most ${sourceMax} bytes.`);
   ensure(source.isWellFormed() && !source.includes("\0"), "The source is not valid text.");

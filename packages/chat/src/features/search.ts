@@ -11,10 +11,13 @@ import type { SearchQuery } from "../search/query.ts";
 import { followedTo, matchesIn, SEGMENTS, tagsOf } from "../search/segments.ts";
 import { query, scalar } from "../sql/database.ts";
 import { blockedIds } from "../state/access.ts";
+import { LAST_ID } from "../state/catch-up.ts";
 import type { ReadContext } from "../state/context.ts";
 import { messagesWhere } from "../state/joins.ts";
 import { pageSize, pageToken, positionOf } from "../state/paging.ts";
 import type { AccountRow, MessageRow } from "../state/tables.ts";
+import { IS_IMPORTED } from "../state/tables.ts";
+import { importedIdsBetween } from "./import-store.ts";
 import { scopeOf } from "./search-scope.ts";
 
 /** Candidates looked at for one page, and characters of their texts. */
@@ -37,7 +40,8 @@ const PLAIN_BYTES_MAX = 1_024;
 const PATTERN_LENGTH_MAX = 24;
 
 const FIRST_FROM = query<[number, number]>(
-  "SELECT id, sent_at_ms FROM messages WHERE id >= ? ORDER BY id LIMIT 1",
+  `SELECT id, iif(${IS_IMPORTED}, content_hash, sent_at_ms) FROM messages
+   WHERE id >= ? ORDER BY id LIMIT 1`,
 );
 const ID_AT = scalar("SELECT id FROM messages WHERE room_id = ? AND seq = ?");
 const LISTED = "IN (SELECT value FROM json_each(?))";
@@ -114,13 +118,18 @@ function lookUp(
   if (authorIds.length > 0) tags.push(anyOf("§a", authorIds));
   tags.push(visibleIn(rooms));
   const notBy = isOfMentions ? blockedIds(account) : [];
-  const fromId = query.sinceMs === 0 ? 1 : firstSince(context, query.sinceMs);
-  const endId =
-    query.beforeMs === Number.MAX_SAFE_INTEGER
-      ? beforeId
-      : Math.min(beforeId, firstSince(context, query.beforeMs));
+  const [fromId, endId] = idsOfDates(context, query);
   const hasFileNames = request.fileNames;
-  return { query, hasFileNames, rooms, authorIds, tags, notBy, fromId, beforeId: endId };
+  return {
+    query,
+    hasFileNames,
+    rooms,
+    authorIds,
+    tags,
+    notBy,
+    fromId,
+    beforeId: Math.min(beforeId, endId),
+  };
 }
 
 function anyOf(kind: string, values: readonly (number | string)[]): Lookup {
@@ -131,7 +140,18 @@ function visibleIn(rooms: Search["rooms"]): Lookup {
   return lookupOf("§r", true, new Map([...rooms].map(([id, hiddenId]) => [`§r${id}`, hiddenId])));
 }
 
-/** The first message id at or after a time. Dates ascend on each side of a clock's last reset. */
+/** A range of ids that has all messages of these dates. Imported ones arrived at other dates. */
+function idsOfDates(context: ReadContext, { sinceMs, beforeMs }: SearchQuery): [number, number] {
+  const isOpen = beforeMs === Number.MAX_SAFE_INTEGER;
+  if (sinceMs === 0 && isOpen) return [1, LAST_ID];
+  const fromId = sinceMs === 0 ? 1 : firstSince(context, sinceMs);
+  const endId = isOpen ? LAST_ID : firstSince(context, beforeMs);
+  const imported = importedIdsBetween(context, sinceMs, beforeMs);
+  if (imported === undefined) return [fromId, endId];
+  return fromId < endId ? [Math.min(fromId, imported[0]), Math.max(endId, imported[1])] : imported;
+}
+
+/** The first id that arrived at a time or later. Dates ascend on each side of a clock's reset. */
 function firstSince(context: ReadContext, ms: number): number {
   const { appliedIndex: revision, dateBackRevision: setBackAt } = context.meta;
   const since = firstAmong(context, setBackAt, revision + 1, ms);

@@ -196,6 +196,19 @@ export function addReply(
   mentionIds: readonly number[],
 ): void {
   const { state } = context;
+  context.publishMessage(room, root, { thread: summaryWith(root, reply) });
+  // The author has read everything. The others start with this reply.
+  startFollowing(context, room, member, root.seq, reply.seq);
+  for (const accountId of mentionIds) {
+    const mentioned = state.member(room.id, accountId);
+    if (mentioned !== undefined) startFollowing(context, room, mentioned, root.seq, reply.seq - 1);
+  }
+  const author = state.member(room.id, root.authorId);
+  if (author === undefined || followRow(state, author, root.seq) !== undefined) return;
+  startFollowing(context, room, author, root.seq, reply.seq - 1);
+}
+
+export function summaryWith(root: MessageRow, reply: MessageRow): Uint8Array {
   const { replyCount, participantIds } = ThreadSummary.decode(root.thread ?? NO_BYTES);
   const isShown =
     participantIds.includes(reply.authorId) ||
@@ -206,16 +219,7 @@ export function addReply(
     lastReplyAtMs: reply.sentAtMs,
     participantIds: isShown ? participantIds : [...participantIds, reply.authorId],
   };
-  context.publishMessage(room, root, { thread: ThreadSummary.encode(thread).finish() });
-  // The author has read everything. The others start with this reply.
-  startFollowing(context, room, member, root.seq, reply.seq);
-  for (const accountId of mentionIds) {
-    const mentioned = state.member(room.id, accountId);
-    if (mentioned !== undefined) startFollowing(context, room, mentioned, root.seq, reply.seq - 1);
-  }
-  const author = state.member(room.id, root.authorId);
-  if (author === undefined || followRow(state, author, root.seq) !== undefined) return;
-  startFollowing(context, room, author, root.seq, reply.seq - 1);
+  return ThreadSummary.encode(thread).finish();
 }
 
 /** The root's summary after these replies were deleted. Their authors stay participants. */

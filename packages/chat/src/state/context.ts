@@ -103,6 +103,7 @@ export class ApplyContext implements ChatTime {
   publishMessage(room: RoomRow, before: MessageRow, change: Partial<MessageRow>): Message {
     const { state, revision } = this;
     const after = state.messages.update(before, { ...change, changedRevision: revision });
+    this.tell("onMessageChanged", before);
     const message = messageView(after, authorName(state.account(after.authorId)));
     this.deliveries.push({
       audience: { kind: "room", roomId: room.id, exceptAccountId: 0, ofSeq: after.seq },

@@ -24,6 +24,8 @@ export interface HookSubjects {
   onRoleChanged: MemberRow;
   /** The message as it was before. */
   onMessageDeleted: MessageRow;
+  /** Likewise, for any change that its readers are told of. */
+  onMessageChanged: MessageRow;
   onRead: MemberRow;
   onRoomUnmuted: MemberRow;
   /** By how many milliseconds the date has moved against the age; see time.ts. */

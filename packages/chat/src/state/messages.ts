@@ -16,7 +16,7 @@ import { cutToBytes } from "@parley/protocol/cards";
 import { isSameText, type SearchIndex, type Text } from "../search/segments.ts";
 import { type HashedConnection, query, scalar } from "../sql/database.ts";
 import { hashValues } from "../sql/hash.ts";
-import { MESSAGES, type MessageRow } from "./tables.ts";
+import { isImported, MESSAGES, type MessageRow } from "./tables.ts";
 
 /** Ids in memory (P11). When there are this many, all are forgotten. */
 export const RECENT_IDS_MAX = 8_192;
@@ -93,18 +93,21 @@ export class MessageStore {
   }
 
   append(message: MessageRow): void {
-    const { roomId, authorId, clientMessageId: id } = message;
     this.#db.insert(MESSAGES, message);
+    if (!isImported(message)) this.#noteId(message);
+    this.#search.appended(message.body.length);
+    if (!message.deleted) this.#fresh.push(message);
+    this.#freshBytes += bytesOf(message);
+    if (this.#freshBytes > FRESH_BYTES_MAX) this.#forget(message.id);
+  }
+
+  #noteId({ roomId, authorId, clientMessageId: id }: MessageRow): void {
     const { recent, newest } = this.#author(authorId);
     recent.add(hashOf(id));
     const ids = newest.get(roomId) ?? [];
     if (ids.push(id) > NEWEST_IDS_MAX) ids.shift();
     newest.set(roomId, ids);
     this.#count += 1;
-    this.#search.appended(message.body.length);
-    this.#fresh.push(message);
-    this.#freshBytes += bytesOf(message);
-    if (this.#freshBytes > FRESH_BYTES_MAX) this.#forget(message.id);
   }
 
   update(before: MessageRow, change: Partial<MessageRow>): MessageRow {
@@ -173,6 +176,7 @@ export function messageView(row: MessageRow, author: string): Message {
     attachments: row.attachments === null ? [] : AttachmentList.decode(row.attachments).attachments,
     card: row.card === null ? undefined : Card.decode(row.card),
     previews: row.previews?.length ? LinkPreviews.decode(row.previews) : undefined,
+    imported: isImported(row) || undefined,
   };
 }
 

@@ -174,6 +174,14 @@ export const SENDERS = new Table("senders", {
 });
 export type SenderRow = typeof SENDERS.blank;
 
+/** Begins the client id of an imported message. No sender's id has a control character. */
+export const IMPORTED_MARK = "\t";
+export const IS_IMPORTED = "client_message_id < ' '";
+
+export function isImported(row: MessageRow): boolean {
+  return row.clientMessageId.startsWith(IMPORTED_MARK);
+}
+
 /** Appended in log order, which is what SQLite does fastest. */
 export const MESSAGES = new Table("messages", {
   tag: 5,
@@ -189,7 +197,10 @@ export const MESSAGES = new Table("messages", {
     deleted: bool,
     /** 0 = as it was sent. */
     changedRevision: int,
-    /** Tells a retry from a reused id, even after the body is gone (P2). */
+    /**
+     * Tells a retry from a reused id, even after the body is gone (P2). An imported message needs
+     * none, and has the date of its import here.
+     */
     contentHash: int,
     /** Its number among the author's messages in the room, and the `seq` of the one before. */
     authorSeq: int,
@@ -232,6 +243,7 @@ export const MESSAGES = new Table("messages", {
     messages_by_author: "(room_id, author_id, seq) WHERE author_seq % 32 = 0",
     messages_changed: "(room_id, changed_revision) WHERE changed_revision > 0",
     messages_deleted: "(room_id, seq, author_id) WHERE deleted = 1",
+    messages_imported: `(room_id, client_message_id) WHERE ${IS_IMPORTED}`,
     messages_pinned: "(room_id, pinned_revision) WHERE pinned_revision > 0",
     messages_in_thread: "(room_id, thread_root_seq, seq) WHERE thread_root_seq > 0",
     messages_in_thread_by_author:

@@ -18,6 +18,7 @@ import type { Closable } from "../../../ui/modal.tsx";
 import { Alert, Button, PrimaryButton, Status } from "../../../ui/parts.tsx";
 import { useRefresh } from "../../../ui/refresh.ts";
 import { ChangePassword, DeleteAccount, Sessions } from "./account.tsx";
+import { OwnData } from "./own-data.tsx";
 import { t } from "./texts.ts";
 
 interface SectionProps {
@@ -50,6 +51,7 @@ export function Security(props: SettingProps) {
       )}
       {person && entrance?.mail && <Email person={person} run={run} />}
       <Sessions {...props} />
+      {isUpgraded && <OwnData {...props} />}
       {hasPassword && <DeleteAccount {...props} />}
     </>
   );

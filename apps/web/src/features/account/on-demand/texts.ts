@@ -21,6 +21,11 @@ export const { english, t } = catalogue({
   "settings.deleteMine": "Delete my account",
   "settings.confirmDelete": "Permanently delete your account?",
 
+  "export.title": "Your data",
+  "export.what":
+    "Save all rooms, messages and files that you can see, as a zip that other chats can import. Admins can see that you did. Keep the settings open until it's done.",
+  "export.begin": "Export my data",
+  "export.cancel": "Cancel export ({percent}%)",
   "device.done": "Confirmed. Your terminal signs in now.",
   "device.title": "Sign in a terminal",
   "device.lead":

@@ -1,0 +1,57 @@
+// Sends messages in order. One batch is under way while the next one is filled.
+import { type ImportedMessage, LIMITS } from "@parley/protocol";
+import type { Destination } from "./destination.ts";
+import type { Report } from "./report.ts";
+
+/** With the message that exceeds it, a batch still fits a frame. */
+const BYTES_MAX = LIMITS.clientFrameBytesMax * 0.75;
+
+export class Batches {
+  readonly #to: Destination;
+  readonly #report: Report;
+  readonly #messages: ImportedMessage[] = [];
+  readonly #roomNames = new Map<number, string>();
+  #bytes = 0;
+  #underWay = Promise.resolve();
+
+  constructor(to: Destination, report: Report) {
+    this.#to = to;
+    this.#report = report;
+  }
+
+  async add(message: ImportedMessage, roomName: string): Promise<void> {
+    const { body, card, reactions, mentionIds, clientFileIds } = message;
+    const ids = reactions.reduce((sum, { count }) => sum + 5 + count, mentionIds.length);
+    this.#bytes +=
+      128 + Buffer.byteLength(body) + card.length + 8 * ids + 64 * clientFileIds.length;
+    this.#roomNames.set(message.roomId, roomName);
+    if (this.#messages.push(message) === LIMITS.importMessagesMax || this.#bytes >= BYTES_MAX)
+      await this.send();
+  }
+
+  /** Resolves once the batch before this one is stored. */
+  async send(): Promise<void> {
+    await this.#underWay;
+    this.#bytes = 0;
+    this.#underWay = this.#store(this.#messages.splice(0));
+    // The next call throws it.
+    this.#underWay.catch(() => {});
+  }
+
+  /** Resolves once all are stored. */
+  async flush(): Promise<void> {
+    await this.send();
+    await this.#underWay;
+  }
+
+  async #store(messages: ImportedMessage[]): Promise<void> {
+    const answer = messages.length > 0 && (await this.#to.write("importMessages", { messages }));
+    if (!answer) return;
+    this.#report.done.added += answer.added;
+    this.#report.done.changed += answer.changed;
+    for (const { index, message } of answer.problems) {
+      const { roomId = 0, key } = messages[index] ?? {};
+      this.#report.skip(`messages: ${message}`, `${this.#roomNames.get(roomId)} ${key}`);
+    }
+  }
+}

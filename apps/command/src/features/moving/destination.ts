@@ -1,0 +1,55 @@
+// The cluster, as an import talks to it.
+import type { ParleyClient } from "@parley/client";
+import {
+  type ImportMatch,
+  ImportQuery,
+  LIMITS,
+  messageOf,
+  type RequestOf,
+  type ResponseOf,
+} from "@parley/protocol";
+import { textOf } from "@parley/server/slack/values";
+
+/** Enough for a change of leader. */
+const PATIENCE = { deadlineMs: 60_000 };
+/** Requests for people or rooms that share a sync. */
+export const AT_ONCE = 32;
+
+type Write = "importPerson" | "importRoom" | "importMembers" | "importMessages";
+
+export class Destination {
+  readonly client: ParleyClient;
+  readonly isDry: boolean;
+
+  constructor(client: ParleyClient, isDry: boolean) {
+    this.client = client;
+    this.isDry = isDry;
+  }
+
+  /** A dry run writes nothing, and gets undefined. */
+  async write<Name extends Write>(
+    name: Name,
+    request: Partial<RequestOf<Name>>,
+  ): Promise<ResponseOf<Name> | undefined> {
+    return this.isDry ? undefined : await this.client.call(name, request, PATIENCE);
+  }
+
+  async find(all: readonly Partial<ImportQuery>[]): Promise<ImportMatch[]> {
+    const matches: ImportMatch[] = [];
+    for (const some of chunksOf(all, LIMITS.importItemsMax)) {
+      const queries = some.map((one) => messageOf(ImportQuery, one));
+      matches.push(...(await this.client.call("findImported", { queries }, PATIENCE)).matches);
+    }
+    return matches;
+  }
+}
+
+export function chunksOf<Item>(all: readonly Item[], size: number): Item[][] {
+  const length = Math.ceil(all.length / size);
+  return Array.from({ length }, (_, at) => all.slice(at * size, (at + 1) * size));
+}
+
+/** A name or a topic, short enough for any request. The servers cut it to size. */
+export function shortText(value: unknown): string {
+  return textOf(value).slice(0, LIMITS.topicBytesMax).toWellFormed();
+}

@@ -1,0 +1,377 @@
+// The messages of an import. Each is a command of its own, which names the one before it in its
+// room. So whatever a change of leader loses, sending all of them again keeps their order.
+import {
+  AttachmentList,
+  encode,
+  ImportedKind,
+  type ImportedMessage,
+  ImportMessagesResponse,
+  ImportOutcome,
+  LIMITS,
+  MentionList,
+  Message,
+  ParleyError,
+  type Reaction,
+  ReactionList,
+  ThreadSummary,
+} from "@parley/protocol";
+import type { Actor } from "../actor.ts";
+import type { AskedNode, Caller } from "../asked-node.ts";
+import { NO_BYTES } from "../bytes.ts";
+import {
+  checkId,
+  checkRank,
+  checkRoomAndSeq,
+  checkRoomId,
+  ensure,
+  isId,
+  isWhole,
+  noAccount,
+} from "../checks.ts";
+import type { Feature } from "../feature.ts";
+import { logged, served } from "../operation.ts";
+import { scalar } from "../sql/database.ts";
+import type { Membership } from "../state/access.ts";
+import type { ApplyContext } from "../state/context.ts";
+import { messageEvent, messageView } from "../state/messages.ts";
+import {
+  IMPORTED_MARK,
+  isImported,
+  type MessageRow,
+  type RoomRow,
+  SENDERS,
+} from "../state/tables.ts";
+import { authorName } from "../state/views.ts";
+import { STATE_VERSION_0_3_0 } from "../state-version.ts";
+import { checkLine, LINES } from "../text.ts";
+import { eraseMessages } from "./editing.ts";
+import { BY_CLIENT_ID, FILES, fileStoreOf } from "./file-store.ts";
+import { checkFileIds } from "./files.ts";
+import {
+  checkMessageKey,
+  clientIdOf,
+  IMPORTED,
+  importedAs,
+  importedMessagesOf,
+} from "./import-store.ts";
+import { checkBody, storedBody, storeMessage } from "./messages.ts";
+import { checkContent, orNull } from "./posts.ts";
+import { REACTIONS } from "./reactions.ts";
+import { FOLLOWS, markThreadRead, summaryWith } from "./threads.ts";
+import { readMarkerEvent, repliesUpTo, unreadInRoom } from "./unread-counts.ts";
+
+const {
+  IMPORTED_KIND_EDIT: EDIT,
+  IMPORTED_KIND_DELETION: DELETION,
+  IMPORTED_KIND_MISSING_ROOT: MISSING_ROOT,
+} = ImportedKind;
+
+/** One revision brings many reactions. They are numbered from here, before all others. */
+const REACTION_ID_MIN = -(2 ** 48);
+const LAST_REACTION_ID = scalar<number | null>("SELECT max(id) FROM reactions WHERE id < 0");
+const REACTED = scalar("SELECT account_id FROM reactions WHERE message_id = ? AND emoji = ?");
+const FOLLOWED = FOLLOWS.where(
+  "account_id = ? AND room_id = ? AND following = 1 ORDER BY thread_root_seq",
+);
+const SEQUELS_MAX = 99;
+
+const isGone = ({ kind }: ImportedMessage) => kind === DELETION || kind === MISSING_ROOT;
+
+const importMessages = served("importMessages", async (node, { messages }, caller, actor) => {
+  const { importMessagesMax: max } = LIMITS;
+  ensure(messages.length <= max, `Import at most ${max} messages at once.`);
+  await node.becomeCurrent(caller);
+  checkRank(node.accessCache.account(actor.accountId), "owner", "import");
+  const response: ImportMessagesResponse = { added: 0, changed: 0, problems: [], revision: 0 };
+  const [lastKeys, lastSeqs] = [new Map<number, string>(), new Map<number, number>()];
+  // A signal would get a listener for each command, and they do no harm once nobody waits.
+  const patient = { ...caller, signal: undefined };
+  const submit = async (message: ImportedMessage, index: number) => {
+    const { roomId } = message;
+    try {
+      const afterKey = lastKeys.get(roomId) ?? "";
+      const command = node.command("importMessage", { message, afterKey }, actor);
+      if (message.kind !== EDIT) lastKeys.set(roomId, message.key);
+      const { seq, added, changed } = ImportOutcome.decode(
+        (await node.submit(command, patient)).response,
+      );
+      lastSeqs.set(roomId, Math.max(seq, lastSeqs.get(roomId) ?? 0));
+      response.added += Number(added && !isGone(message));
+      response.changed += Number(changed);
+    } catch (cause) {
+      response.problems.push({ index, message: problemOf(ParleyError.from(cause)) });
+    }
+  };
+  await Promise.all(messages.map(submit));
+  await markRead(node, lastSeqs, patient, actor);
+  return encode(ImportMessagesResponse, { ...response, revision: node.accessCache.appliedIndex });
+});
+
+/** Throws what is not the message's own fault. */
+function problemOf(error: ParleyError): string {
+  if (["INVALID_ARGUMENT", "TOO_LARGE", "MALFORMED", "ROOM_NOT_FOUND"].includes(error.reason))
+    return error.message;
+  if (error.reason !== "PREDECESSOR_MISSING") throw error;
+  throw new ParleyError("OUTCOME_UNKNOWN", "Only some of the messages have arrived.");
+}
+
+function markRead(node: AskedNode, lastSeqs: Map<number, number>, caller: Caller, actor: Actor) {
+  const peopled = [...lastSeqs].filter(
+    ([id, seq]) => seq > 0 && node.accessCache.memberCount(id) > 0,
+  );
+  const commands = peopled.map(([roomId, seq]) =>
+    node.command("markImportRead", { roomId, seq }, actor),
+  );
+  return Promise.all(commands.map((command) => node.submit(command, caller)));
+}
+
+function checkMessage(message: ImportedMessage): void {
+  const { key, body, card, mentionIds, reactions, clientFileIds } = message;
+  checkRoomId(message);
+  checkId(message.authorId, "An account");
+  ensure(key !== "", "A message needs a key.");
+  for (const one of [key, message.threadKey, message.replyToKey]) checkMessageKey(one);
+  ensure(isWhole(message.sentAtMs) && isWhole(message.editedAtMs), "A date is out of range.");
+  ensure(
+    isWhole(message.kind, MISSING_ROOT) && isWhole(message.sequels, SEQUELS_MAX),
+    "A kind or a count is out of range.",
+  );
+  if (body !== "" || (clientFileIds.length === 0 && !isGone(message))) checkBody(body);
+  if (card.length > 0) checkContent({ card, source: "" });
+  if (clientFileIds.length > 0) checkFileIds(clientFileIds);
+  ensure(
+    mentionIds.length <= LIMITS.mentionsMax && mentionIds.every(isId),
+    "A mention is out of range.",
+  );
+  if (reactions.length === 0) return;
+  const ids = reactions.flatMap(({ accountIds }) => accountIds);
+  const areFew =
+    reactions.length <= LIMITS.emojiPerMessageMax && ids.length <= LIMITS.reactionsPerMessageMax;
+  ensure(areFew && ids.every(isId), "The reactions are out of range.");
+  for (const { emoji } of reactions) checkLine(LINES.emoji, emoji);
+}
+
+const importMessage = logged("importMessage", ImportOutcome, {
+  since: STATE_VERSION_0_3_0,
+  costUs: 40,
+  check({ message, afterKey }) {
+    ensure(message !== undefined, "The message is missing.");
+    checkMessage(message as ImportedMessage);
+    checkMessageKey(afterKey);
+  },
+  retryKey: "idempotent",
+  apply(context, owner, command) {
+    checkRank(owner, "owner", "import");
+    const message = command.message as ImportedMessage;
+    const imported = importedMessagesOf(context.state);
+    const room = imported.room(message.roomId);
+    if (command.afterKey !== "" && !imported.has(room, command.afterKey))
+      throw new ParleyError("PREDECESSOR_MISSING", "The message before this one has not arrived.");
+    if (context.state.account(message.authorId) === undefined) throw noAccount();
+    const known = imported.find(room, message.key);
+    const added = known === undefined && message.kind !== EDIT;
+    const changed = known !== undefined && revise(context, room, known, message);
+    if (added) append(context, room, message);
+    return encode(ImportOutcome, { seq: added ? room.lastSeq : (known?.seq ?? 0), added, changed });
+  },
+});
+
+function append(context: ApplyContext, room: RoomRow, message: ImportedMessage): void {
+  const { state, revision: id, dateMs } = context;
+  const { roomId, authorId, mentionIds: accountIds } = message;
+  const imported = importedMessagesOf(state);
+  const parent = imported.find(room, message.threadKey);
+  const root = parent?.threadRootSeq ? state.messages.bySeq(roomId, parent.threadRootSeq) : parent;
+  const thread = { roomId, threadRootSeq: root?.seq ?? 0 };
+  const [replies, deleted] = [root ? 1 : 0, isGone(message)];
+  const sender = state.sender(roomId, authorId) ?? {
+    ...SENDERS.blank,
+    roomId,
+    accountId: authorId,
+  };
+  const fresh = { id, roomId, authorId, deleted, attachments: null, reactions: null };
+  const row: MessageRow = {
+    id,
+    roomId,
+    seq: room.lastSeq + 1,
+    authorId,
+    clientMessageId: clientIdOf(roomId, message.key),
+    body: deleted ? "" : storedBody(context, message.body),
+    sentAtMs: Math.min(message.sentAtMs, dateMs),
+    replyToSeq: imported.find(room, message.replyToKey)?.seq ?? 0,
+    deleted,
+    changedRevision: 0,
+    contentHash: dateMs,
+    authorSeq: sender.sentCount + 1,
+    authorPrevSeq: sender.lastSeq,
+    version: Number(message.editedAtMs > 0),
+    editedAtMs: Math.min(message.editedAtMs, dateMs),
+    reactions: deleted ? null : withReactions(context, fresh, message.reactions),
+    pinnedRevision: message.pinned && !deleted ? id : 0,
+    mentions:
+      accountIds.length === 0
+        ? null
+        : MentionList.encode({ accountIds, room: false, silentIds: [] }).finish(),
+    threadRootSeq: thread.threadRootSeq,
+    threadSeq: replies && repliesUpTo(state, thread, room.lastSeq) + 1,
+    authorThreadSeq: replies && repliesUpTo(state, thread, room.lastSeq, authorId) + 1,
+    repliesSoFar: room.replyCount + replies,
+    authorRepliesSoFar: sender.replyCount + replies,
+    thread: null,
+    attachments: withFiles(context, fresh, message.clientFileIds),
+    card: deleted ? null : orNull(message.card),
+    source: "",
+    previews: null,
+  };
+  imported.note(room, row);
+  storeMessage(context, room, sender, row);
+  if (room.memberCount > 0) {
+    const view = messageView(row, authorName(state.account(authorId)));
+    context.toRoom(roomId, messageEvent(id, encode(Message, view)));
+  }
+  if (root === undefined || deleted) return;
+  const summary = { thread: summaryWith(root, row) };
+  // A tombstone keeps its revision, on which unread counts rely.
+  if (root.deleted) state.messages.update(root, summary);
+  else context.publishMessage(room, root, summary);
+}
+
+/** Returns whether anything was new. Of two texts, the one that was edited later wins. */
+function revise(
+  context: ApplyContext,
+  room: RoomRow,
+  row: MessageRow,
+  message: ImportedMessage,
+): boolean {
+  if (message.kind === MISSING_ROOT) return false;
+  if (message.kind === DELETION) return eraseFrom(context, room, message.key, 0);
+  const attachments = withFiles(context, row, message.clientFileIds);
+  if (row.deleted) return false;
+  const reactions = withReactions(context, row, message.reactions);
+  const pinnedRevision = row.pinnedRevision || (message.pinned ? context.revision : 0);
+  const [body, editedAtMs] = [
+    storedBody(context, message.body),
+    Math.min(message.editedAtMs, context.dateMs),
+  ];
+  const isEdited = editedAtMs > row.editedAtMs;
+  const isRewritten = isEdited || (editedAtMs === row.editedAtMs && body !== row.body);
+  const isSame =
+    attachments === row.attachments &&
+    reactions === row.reactions &&
+    pinnedRevision === row.pinnedRevision;
+  if (isSame && !isRewritten) return false;
+  const version = row.version + Number(isEdited);
+  const text = isRewritten && { body, card: orNull(message.card), editedAtMs, version };
+  context.publishMessage(room, row, { ...text, attachments, reactions, pinnedRevision });
+  if (isEdited) eraseFrom(context, room, message.key, message.sequels + 1);
+  return true;
+}
+
+/** Erases the parts of a long message from this one on. Part 0 is its start. */
+function eraseFrom(context: ApplyContext, room: RoomRow, key: string, first: number): boolean {
+  const rows: MessageRow[] = [];
+  for (let part = first; part <= SEQUELS_MAX; part += 1) {
+    const row = importedMessagesOf(context.state).find(room, part === 0 ? key : `${key}+${part}`);
+    if (row === undefined) break;
+    if (!row.deleted) rows.push(row);
+  }
+  eraseMessages(context, room, rows);
+  return rows.length > 0;
+}
+
+/** Adds those that are new, as far as they fit. Returns the ReactionList. */
+function withReactions(
+  { db, state }: ApplyContext,
+  row: Pick<MessageRow, "id" | "reactions">,
+  given: readonly Reaction[],
+) {
+  if (given.length === 0) return row.reactions;
+  const { reactions } = ReactionList.decode(row.reactions ?? NO_BYTES);
+  const lastId = db.get(LAST_REACTION_ID) ?? REACTION_ID_MIN;
+  const idMax = reactions.reduce(
+    (max, { count }) => max - count,
+    lastId + LIMITS.reactionsPerMessageMax,
+  );
+  let id = lastId;
+  for (const { emoji, accountIds } of given) {
+    const known = reactions.find((one) => one.emoji === emoji);
+    if (!known && reactions.length >= LIMITS.emojiPerMessageMax) continue;
+    const reaction = known ?? { emoji, count: 0, accountIds: [] };
+    const before = new Set(known && db.all(REACTED, row.id, emoji));
+    for (const accountId of new Set(accountIds)) {
+      if (before.has(accountId) || !state.account(accountId) || id >= idMax) continue;
+      id += 1;
+      db.insert(REACTIONS, { id, messageId: row.id, emoji, accountId });
+      reaction.count += 1;
+      if (reaction.count === 1) reactions.push(reaction);
+      if (reaction.count <= LIMITS.reactionAccountsShownMax) reaction.accountIds.push(accountId);
+    }
+  }
+  return id === lastId ? row.reactions : ReactionList.encode({ reactions }).finish();
+}
+
+/** Hands the caller's finished uploads to the author. Returns the AttachmentList. */
+function withFiles(
+  context: ApplyContext,
+  row: Pick<MessageRow, "id" | "roomId" | "authorId" | "deleted" | "attachments">,
+  keys: readonly string[],
+): Uint8Array | null {
+  if (keys.length === 0) return row.attachments;
+  const { state, db, caller } = context;
+  const { attachments } = AttachmentList.decode(row.attachments ?? NO_BYTES);
+  const { length } = attachments;
+  for (const sourceKey of keys) {
+    const file = db.get(BY_CLIENT_ID, caller.accountId, sourceKey);
+    if (file?.roomId !== 0 || file.dropped || file.received !== file.size) continue;
+    const { id, name, size, sha256, preview } = file;
+    const isNew = importedAs(state, sourceKey) === 0;
+    if (isNew) db.insert(IMPORTED, { sourceKey, id });
+    if (!isNew || row.deleted || attachments.length >= LIMITS.filesPerMessageMax) {
+      fileStoreOf(state).drop(context, [file]);
+      continue;
+    }
+    const owned = { accountId: row.authorId, clientFileId: `${IMPORTED_MARK}${id}` };
+    db.update(FILES, file, { ...owned, roomId: row.roomId, messageId: row.id });
+    attachments.push({ fileId: id, name, size, sha256, previewSize: preview?.length ?? 0 });
+  }
+  return attachments.length === length
+    ? row.attachments
+    : AttachmentList.encode({ attachments }).finish();
+}
+
+const markImportRead = logged("markImportRead", ImportOutcome, {
+  since: STATE_VERSION_0_3_0,
+  costUs: 2_000,
+  check: checkRoomAndSeq,
+  retryKey: "idempotent",
+  apply(context, owner, { roomId, seq }) {
+    checkRank(owner, "owner", "import");
+    const { state, revision } = context;
+    const room = importedMessagesOf(state).room(roomId);
+    const readSeq = Math.min(seq, room.lastSeq);
+    const behind = state.membersOf(roomId).filter((member) => member.readSeq < readSeq);
+    for (const member of behind.sort((x, y) => x.accountId - y.accountId)) {
+      state.saveMember(member, { readSeq, readRevision: revision });
+      const counts = unreadInRoom(state, member, room.lastSeq);
+      context.toMember(member, readMarkerEvent(revision, roomId, readSeq, counts));
+      markThreadsRead(context, { room, member });
+    }
+  },
+});
+
+/** Those that end with an imported reply. */
+function markThreadsRead(context: ApplyContext, membership: Membership): void {
+  const { messages, db } = context.state;
+  const { accountId, roomId } = membership.member;
+  for (const { threadRootSeq } of db.all(FOLLOWED, accountId, roomId)) {
+    const root = messages.bySeq(roomId, threadRootSeq);
+    const { lastReplySeq: seq } = ThreadSummary.decode(root?.thread ?? NO_BYTES);
+    const last = messages.bySeq(roomId, seq);
+    if (last && isImported(last))
+      markThreadRead(context, membership, { roomId, threadRootSeq, seq });
+  }
+}
+
+export const IMPORTED_MESSAGES_FEATURE: Feature = {
+  operations: [importMessages, importMessage, markImportRead],
+};

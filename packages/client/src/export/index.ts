@@ -1,0 +1,207 @@
+// An export as a zip in Slack's layout. It holds one day of one room at a time.
+import type { Attachment, ExportedPerson, ExportedRoom, Message } from "@parley/protocol";
+import { ParleyError } from "@parley/protocol";
+import { makeZip } from "client-zip";
+import type { ParleyClient } from "../client.ts";
+import { downloadStream } from "../files.ts";
+import { type EmojiNames, LISTS, listOf, Records } from "./records.ts";
+import { Stamps } from "./stamps.ts";
+
+const DAY_MS = 24 * 60 * 60 * 1000;
+/** Readers parse a day's file whole, so a longer day goes on under the next date. */
+const DAY_CHARACTERS_MAX = 16 * 1024 * 1024;
+const BEGINNINGS_MAX = 10;
+/** Enough for a change of leader. */
+const PATIENCE = { deadlineMs: 60_000 };
+
+type Caller = Pick<ParleyClient, "call">;
+
+export interface ExportOptions {
+  /** The whole chat. Only the instance owner may. */
+  readonly everything?: boolean;
+  readonly withFiles?: boolean;
+  /** `emojibase-data/en/shortcodes/iamcal.json`. */
+  readonly emojiNames: EmojiNames;
+  /** In messages, deleted ones included. */
+  readonly onProgress?: (done: number, all: number) => void;
+}
+
+interface Entry {
+  readonly name: string;
+  readonly input: string | AsyncIterable<Uint8Array>;
+}
+
+export interface Outline {
+  readonly exportId: number;
+  readonly origin: string;
+  readonly people: readonly ExportedPerson[];
+  readonly rooms: readonly ExportedRoom[];
+}
+
+export class ChatExport {
+  /** Complete once `bytes` has ended. `missingFiles` were deleted while it ran. */
+  readonly counts = {
+    revision: 0,
+    people: 0,
+    rooms: 0,
+    messages: 0,
+    replies: 0,
+    reactions: 0,
+    files: 0,
+    missingFiles: 0,
+  };
+  readonly #client: Caller;
+  readonly #options: ExportOptions;
+  #done = 0;
+  #all = 0;
+
+  constructor(client: Caller, options: ExportOptions) {
+    this.#client = client;
+    this.#options = options;
+  }
+
+  /** The zip. Throws a ParleyError if the servers refuse, or stay away for a minute. */
+  async *bytes(): AsyncGenerator<Uint8Array> {
+    try {
+      const entries = this.#entries(await this.#begin()) as Parameters<typeof makeZip>[0];
+      const reader = makeZip(entries).getReader();
+      for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value;
+    } finally {
+      const { revision: exportId } = this.counts;
+      // If this fails, the export expires.
+      if (exportId > 0) await this.#client.call("endExport", { exportId }).catch(() => {});
+    }
+  }
+
+  /** Servers keep earlier forms only of messages. If anything else changes early, it begins anew. */
+  async #begin(): Promise<Outline> {
+    const { everything = false } = this.#options;
+    for (let attempt = 1; attempt <= BEGINNINGS_MAX; attempt += 1) {
+      const { exportId } = await this.#client.call("beginExport", { everything });
+      this.counts.revision = exportId;
+      const [people, rooms] = await Promise.all([
+        all(this.#pages("exportPeople")),
+        all(this.#pages("exportRooms")),
+      ]);
+      if ([...people, ...rooms].some(({ changed }) => changed)) continue;
+      const origin = people[0]?.origin ?? "";
+      return {
+        exportId,
+        origin,
+        people: people.flatMap((page) => page.people),
+        rooms: rooms.flatMap((page) => page.rooms),
+      };
+    }
+    throw new ParleyError(
+      "OVERLOADED",
+      "People and rooms keep changing. Export again in a moment.",
+    );
+  }
+
+  /** Each page is asked for while the one before it is used. */
+  async *#pages<Name extends "exportPeople" | "exportRooms" | "exportMessages">(
+    name: Name,
+    fields = {},
+  ) {
+    const { revision: exportId } = this.counts;
+    const ask = (after: number) => {
+      const request: object = { ...fields, exportId, after };
+      const answer = this.#client.call(name, request, PATIENCE);
+      answer.catch(() => {});
+      return answer;
+    };
+    for (let coming = ask(0), isLast = false; !isLast; ) {
+      const page = await coming;
+      const { next } = page as Partial<{ next: number }>;
+      if (next) coming = ask(next);
+      else isLast = true;
+      yield page;
+    }
+  }
+
+  async *#entries(outline: Outline): AsyncGenerator<Entry> {
+    const { people, rooms } = outline;
+    const records = new Records(outline, this.#options.emojiNames);
+    const listed: { list: string; line: string }[] = [];
+    Object.assign(this.counts, { people: people.length, rooms: rooms.length });
+    this.#all = rooms.reduce((sum, { room }) => sum + (room?.lastSeq ?? 0), 0);
+    yield fileOf(
+      "users",
+      people.map((one) => JSON.stringify(records.person(one))),
+    );
+    for (const room of rooms) {
+      const stamps = new Stamps(room.members.map(({ hiddenUpToSeq }) => hiddenUpToSeq));
+      const folder = records.newFolder(room);
+      yield* this.#history(room.room?.id ?? 0, folder, records, stamps);
+      listed.push({ list: listOf(room), line: JSON.stringify(records.room(room, folder, stamps)) });
+    }
+    for (const name of LISTS)
+      yield fileOf(
+        name,
+        listed.flatMap(({ list, line }) => (list === name ? line : [])),
+      );
+  }
+
+  async *#history(
+    roomId: number,
+    folder: string,
+    records: Records,
+    stamps: Stamps,
+  ): AsyncGenerator<Entry> {
+    const lines: string[] = [];
+    let [day, characters] = [-1, 0];
+    const dayFile = () =>
+      fileOf(`${folder}/${new Date(day * DAY_MS).toISOString().slice(0, 10)}`, lines.splice(0));
+    for await (const { messages } of this.#pages("exportMessages", { roomId })) {
+      for (const message of messages) {
+        const isWritten = !message.deleted || Boolean(message.thread?.replyCount);
+        stamps.add(message, isWritten);
+        if (!isWritten) continue;
+        // Days never go back, since a zip can't have a name twice.
+        const own = Math.floor(message.sentAtMs / DAY_MS);
+        if (own > day || characters > DAY_CHARACTERS_MAX) {
+          if (lines.length > 0) yield dayFile();
+          [day, characters] = [Math.max(own, day + 1), 0];
+        }
+        const line = JSON.stringify(records.message(message, stamps));
+        lines.push(line);
+        characters += line.length;
+        this.#count(message);
+        for (const file of this.#options.withFiles === false ? [] : message.attachments)
+          yield { name: records.pathOf(file), input: this.#download(file) };
+      }
+      this.#done += messages.length;
+      this.#options.onProgress?.(this.#done, this.#all);
+    }
+    if (lines.length > 0) yield dayFile();
+  }
+
+  #count({ deleted, threadRootSeq, reactions }: Message): void {
+    const { counts } = this;
+    counts.messages += Number(!deleted);
+    counts.replies += Number(threadRootSeq > 0);
+    for (const { accountIds } of reactions) counts.reactions += accountIds.length;
+  }
+
+  async *#download(file: Attachment): AsyncGenerator<Uint8Array> {
+    try {
+      yield* downloadStream(this.#client, file);
+      this.counts.files += 1;
+    } catch (cause) {
+      if (ParleyError.from(cause).reason !== "FILE_NOT_FOUND") throw cause;
+      // That is also the answer once the export has ended, and then this throws.
+      await this.#client.call("exportMessages", { exportId: this.counts.revision }, PATIENCE);
+      this.counts.missingFiles += 1;
+    }
+  }
+}
+
+function fileOf(name: string, lines: readonly string[]): Entry {
+  return { name: `${name}.json`, input: `[\n${lines.join(",\n")}\n]\n` };
+}
+
+async function all<Page>(pages: AsyncIterable<Page>): Promise<Page[]> {
+  const taken: Page[] = [];
+  for await (const page of pages) taken.push(page);
+  return taken;
+}

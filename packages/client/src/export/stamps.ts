@@ -1,0 +1,59 @@
+// Slack knows a message by its `ts`: its time in microseconds, which is unique in its room.
+import type { Message } from "@parley/protocol";
+
+const SECOND_US = 1_000_000;
+
+/** Those of one room. A later export gives the same messages the same ones. */
+export class Stamps {
+  /** By sequence number. */
+  readonly #us: number[] = [];
+  /** The members' history floors that are still ahead, descending. */
+  readonly #floors: number[];
+  readonly #hiddenUs = new Map<number, number>();
+  #highestUs = 0;
+  #highestWrittenUs = 0;
+  /** Needed only once dates have gone back. */
+  #taken: Set<number> | undefined;
+
+  constructor(floors: readonly number[]) {
+    this.#floors = [...floors].sort((x, y) => y - x);
+  }
+
+  /** In the room's order. */
+  add({ seq, sentAtMs, threadRootSeq }: Message, isWritten: boolean): void {
+    while ((this.#floors.at(-1) ?? seq) < seq)
+      this.#hiddenUs.set(this.#floors.pop() ?? 0, this.#highestWrittenUs);
+    // A root that is hidden from the caller needs one too.
+    if (threadRootSeq > 0) this.#us[threadRootSeq] ??= this.#next(sentAtMs);
+    const us = this.#next(sentAtMs);
+    this.#us[seq] = us;
+    if (isWritten) this.#highestWrittenUs = Math.max(this.#highestWrittenUs, us);
+  }
+
+  of(seq: number): string | undefined {
+    return tsOf(this.#us[seq]);
+  }
+
+  /** The latest among the written messages up to a floor. Ask after the last `add`. */
+  hiddenBy(floor: number): string | undefined {
+    return tsOf(this.#hiddenUs.get(floor) ?? this.#highestWrittenUs);
+  }
+
+  #next(atMs: number): number {
+    let us = atMs * 1_000;
+    if (us > this.#highestUs - SECOND_US) us = Math.max(us, this.#highestUs + 1);
+    else {
+      this.#taken ??= new Set(this.#us);
+      while (us === 0 || this.#taken.has(us)) us += 1;
+    }
+    this.#taken?.add(us);
+    this.#highestUs = Math.max(this.#highestUs, us);
+    return us;
+  }
+}
+
+/** Undefined for 0. */
+export function tsOf(us = 0): string | undefined {
+  if (us === 0) return undefined;
+  return `${Math.floor(us / SECOND_US)}.${String(us % SECOND_US).padStart(6, "0")}`;
+}
