@@ -13,6 +13,7 @@ import { growth } from "./parts/growth.ts";
 import { hostile } from "./parts/hostile.ts";
 import { idle } from "./parts/idle.ts";
 import { large } from "./parts/large.ts";
+import { moving } from "./parts/moving.ts";
 import { overload } from "./parts/overload.ts";
 import type { Part, Report } from "./parts/part.ts";
 import { sends } from "./parts/sends.ts";
@@ -35,6 +36,7 @@ const PARTS: Record<string, Part> = {
   cable,
   fanout,
   webhooks,
+  moving,
   large,
   sessions,
 };

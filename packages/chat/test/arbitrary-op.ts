@@ -1,5 +1,5 @@
 // Random operations. Ids and names come from small pools, so most hit something. Some are absurd.
-import { LIMITS, messageOf, SendCommand } from "@parley/protocol";
+import { ImportedMessage, LIMITS, messageOf, SendCommand } from "@parley/protocol";
 import fc from "fast-check";
 import type { Op } from "../src/operation.ts";
 import { STATE_VERSION } from "../src/state-version.ts";
@@ -375,7 +375,7 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     description: text("", "B"),
     sha256: maybeInvite,
   }),
-  { weight: 14, arbitrary: fc.oneof(...companyOps()) },
+  { weight: 14, arbitrary: fc.oneof(...companyOps(), ...movingOps()) },
   op1("setReadReceipts", { shown: fc.boolean() }),
   op1("raiseStateVersion", {
     stateVersion: fc.oneof(fc.constant(STATE_VERSION), fc.constantFrom(0, 1, 19)),
@@ -477,6 +477,39 @@ function companyOps(): fc.Arbitrary<Op>[] {
       remove: flag,
     }),
     op1("provisionGroup", { tokenHash: inviteSecret, ...group, title: word, dissolve: flag }),
+  ];
+}
+
+function movingOps(): fc.Arbitrary<Op>[] {
+  const [flag, name, key] = [fc.boolean(), text("anna", "past"), text("1", "2", "3", "")];
+  const [madeId, none] = [fc.oneof(roomId, fc.integer({ min: 38, max: 50 })), fc.constant("")];
+  const people = fc.array(accountId, { maxLength: 2 });
+  const message = fc.record({
+    ...{ roomId: madeId, key, threadKey: key, authorId: accountId, body: name, editedAtMs: seq },
+    kind: fc.constantFrom(0, 0, 1, 2, 3),
+    reactions: fc.array(fc.record({ emoji: name, count: seq, accountIds: people }), {
+      maxLength: 2,
+    }),
+  });
+  const member = fc.record({ accountId, role: fc.constant(3), hiddenUpToKey: key, banned: flag });
+  return [
+    op1("importPerson", {
+      ...{ key: name, username: name, usernameKey: name, displayName: name, email: none },
+      ...{ standing: fc.constant(undefined), accountId: seq, sealKey: token },
+    }),
+    op1("importRoom", {
+      ...{ key, name, nameKey: name, topic: none, visibility: fc.constantFrom(1, 2, 3) },
+      ...{ createdAtMs: seq, archived: flag, announcements: flag, historyOpen: flag },
+      accountIds: people,
+    }),
+    op1("importMembers", { roomId: madeId, members: fc.array(member, { maxLength: 2 }) }),
+    op1("importMessage", {
+      message: message.map((it) => messageOf(ImportedMessage, it)),
+      afterKey: none,
+    }),
+    op1("markImportRead", { roomId: madeId, seq }),
+    op1("beginExport", { everything: flag }),
+    op1("endExport", { exportId: madeId }),
   ];
 }
 

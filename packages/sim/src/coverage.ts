@@ -12,6 +12,8 @@ export const COVERAGE = [
   "ids-reused-refused",
   "codes-spent",
   "admin-acts",
+  "messages-imported",
+  "messages-exported",
   "logins",
   "logins-refused",
   "malformed-frames-sent",

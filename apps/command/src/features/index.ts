@@ -45,6 +45,7 @@ export const FEATURES: Catalog<Feature> = {
     ["room-rules add-members remove-members", () => import("./room-rules.ts")],
   ],
   "Connect other tools": [["bots webhook webhooks", () => import("./bots.ts")]],
+  "Move in and out": [["import export", () => import("./moving/commands.ts")]],
   "Manage the instance": [
     ["accounts", () => import("./accounts.ts")],
     ["people set-role", () => import("./people.ts")],

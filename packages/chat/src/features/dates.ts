@@ -5,6 +5,7 @@ import { scalar } from "../sql/database.ts";
 import { readableRoom } from "../state/access.ts";
 import type { Rows } from "../state/context.ts";
 import type { RoomRow } from "../state/tables.ts";
+import { stretchesOf } from "./import-store.ts";
 
 const AT_SEQ = "FROM messages WHERE room_id = ? AND seq = ?";
 const SENT_AT = scalar(`SELECT sent_at_ms ${AT_SEQ}`);
@@ -16,11 +17,21 @@ const findMessageAt = read("findMessageAt", {
     const shown = (seq: number) => shownUpTo(context, roomId, seq);
     const first = (isReached: (seq: number) => boolean) =>
       firstAmong(floor + 1, room.lastSeq + 1, isReached);
-    const since = firstSince(context, room, floor, atMs);
+    const since = earliestSince(context, room, floor, atMs);
     const wanted = Math.min(shown(since - 1) + 1, shown(room.lastSeq));
     return { seq: wanted > shown(floor) ? first((seq) => shown(seq) >= wanted) : 0 };
   },
 });
+
+/** The same as `firstSince`, but it also looks where an import has added older dates. */
+function earliestSince(rows: Rows, room: RoomRow, floor: number, atMs: number): number {
+  const dateOf = (seq: number) => rows.db.number(SENT_AT, room.id, seq);
+  const found = stretchesOf(rows, room, floor).flatMap(([from, end]) => {
+    const seq = firstAmong(from, end, (one) => dateOf(one) >= atMs);
+    return seq < end ? [seq] : [];
+  });
+  return found.sort((x, y) => dateOf(x) - dateOf(y))[0] ?? room.lastSeq + 1;
+}
 
 /** The first message above `floor` that was sent at `atMs` or later, or else the one to come. */
 export function firstSince({ db }: Rows, room: RoomRow, floor: number, atMs: number): number {

@@ -7,6 +7,7 @@ import { type Connection, query, scalar } from "../sql/database.ts";
 import { canSeeMessage, readableRoom } from "../state/access.ts";
 import type { Rows } from "../state/context.ts";
 import { MESSAGES } from "../state/tables.ts";
+import { exportsEverything } from "./export-store.ts";
 import { fetchPiece, pieceAt } from "./file-pieces.ts";
 import { inFlight } from "./file-quotas.ts";
 import { FILE_CHUNKS, folderOf } from "./file-store.ts";
@@ -34,7 +35,8 @@ const MESSAGES_WITH_FILES = scalar(
 
 function readableFile(rows: Rows, id: number, fileId: number) {
   const [roomId, size, seq, name] = rows.db.get(ATTACHED, fileId) ?? [0, 0, 0, ""];
-  if (!canSeeMessage(rows, roomId, seq, { id })) throw noFile();
+  if (!canSeeMessage(rows, roomId, seq, { id }) && !(seq > 0 && exportsEverything(rows, id)))
+    throw noFile();
   return { name, size };
 }
 

@@ -133,7 +133,7 @@ const deleteMessages = write("delete", {
     return accountId === undefined ? undefined : inPublic(context, act);
   },
   apply(context, account, command) {
-    const { state, revision } = context;
+    const { state } = context;
     const { room, member } = authorityIn(context, command.roomId, account);
     const rows: MessageRow[] = [];
     for (const seq of new Set(command.seqs)) {
@@ -147,26 +147,37 @@ const deleteMessages = write("delete", {
       }
       if (!row.deleted) rows.push(row);
     }
-    const changed = new Map<number, MessageRow>();
-    for (const row of rows) {
-      changed.set(row.seq, state.messages.update(row, { ...TOMBSTONE, changedRevision: revision }));
-      context.tell("onMessageDeleted", row);
-      tellApps(context, "deleted", row, account.id);
-    }
-    const replies = Map.groupBy(rows, (row) => row.threadRootSeq);
-    for (const rootSeq of replies.keys()) {
-      // An older tombstone must not change: clients lower their unread count for each they see.
-      const root = state.messages.bySeq(room.id, rootSeq);
-      if (root?.deleted === false) changed.set(rootSeq, root);
-    }
-    // One event for each message, even if it was deleted and also lost replies.
-    for (const row of [...changed.values()].sort((x, y) => x.seq - y.seq)) {
-      const lost = replies.get(row.seq);
-      context.publishMessage(room, row, lost ? { thread: summaryWithout(state, row, lost) } : {});
-    }
-    for (const row of rows) correctCounts(context, room, row);
+    eraseMessages(context, room, rows, account);
     return { deletedCount: rows.length };
   },
 });
+
+/** Leaves their tombstones. Apps hear only of what somebody has deleted. */
+export function eraseMessages(
+  context: ApplyContext,
+  room: RoomRow,
+  rows: readonly MessageRow[],
+  by?: AccountRow,
+): void {
+  const { state, revision } = context;
+  const changed = new Map<number, MessageRow>();
+  for (const row of rows) {
+    changed.set(row.seq, state.messages.update(row, { ...TOMBSTONE, changedRevision: revision }));
+    context.tell("onMessageDeleted", row);
+    if (by) tellApps(context, "deleted", row, by.id);
+  }
+  const replies = Map.groupBy(rows, (row) => row.threadRootSeq);
+  for (const rootSeq of replies.keys()) {
+    // An older tombstone must not change: clients lower their unread count for each they see.
+    const root = state.messages.bySeq(room.id, rootSeq);
+    if (root?.deleted === false) changed.set(rootSeq, root);
+  }
+  // One event for each message, even if it was deleted and also lost replies.
+  for (const row of [...changed.values()].sort((x, y) => x.seq - y.seq)) {
+    const lost = replies.get(row.seq);
+    context.publishMessage(room, row, lost ? { thread: summaryWithout(state, row, lost) } : {});
+  }
+  for (const row of rows) correctCounts(context, room, row);
+}
 
 export const EDITING_FEATURE: Feature = { operations: [edit, deleteMessages] };

@@ -15,7 +15,10 @@ import { DIGESTS_FEATURE } from "./digests.ts";
 import { DIRECT_FEATURE } from "./direct.ts";
 import { EDITING_FEATURE } from "./editing.ts";
 import { EMAIL_FEATURE } from "./email.ts";
+import { EXPORTS_FEATURE } from "./exports.ts";
 import { FILES_FEATURE } from "./files.ts";
+import { IMPORTED_MESSAGES_FEATURE } from "./imported-messages.ts";
+import { IMPORTS_FEATURE } from "./imports.ts";
 import { INTERACTIONS_FEATURE } from "./interactions.ts";
 import { INVITES_FEATURE } from "./invites.ts";
 import { JOB_CURSORS_FEATURE } from "./job-cursors.ts";
@@ -121,4 +124,7 @@ export const FEATURES: readonly Feature[] = [
   MAIL_QUEUE_FEATURE,
   DIGESTS_FEATURE,
   PROVISIONING_FEATURE,
+  IMPORTS_FEATURE,
+  IMPORTED_MESSAGES_FEATURE,
+  EXPORTS_FEATURE,
 ];

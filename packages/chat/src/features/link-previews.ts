@@ -15,7 +15,7 @@ import { query } from "../sql/database.ts";
 import { int, onlyRow, Table } from "../sql/table.ts";
 import { membershipOf, visibleMessage } from "../state/access.ts";
 import type { ApplyContext, Rows } from "../state/context.ts";
-import { MESSAGES, type MessageRow } from "../state/tables.ts";
+import { IS_IMPORTED, MESSAGES, type MessageRow } from "../state/tables.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, type Line } from "../text.ts";
 import { chargeOf, FILE_CHUNKS, FILES, fileStoreOf } from "./file-store.ts";
@@ -40,7 +40,8 @@ const PICTURES = FILES.where(
 );
 const WITH_LINKS = query<[id: number, authorId: number]>(
   `SELECT m.id, m.author_id FROM messages m JOIN accounts a ON a.id = m.author_id
-   WHERE m.id > ? AND m.id <= ? AND m.body LIKE '%http%://%' AND NOT a.bot ORDER BY m.id`,
+   WHERE m.id > ? AND m.id <= ? AND m.body LIKE '%http%://%' AND NOT a.bot
+   AND NOT ${IS_IMPORTED} ORDER BY m.id`,
 );
 
 const sinceOf = ({ db }: Rows) => db.get(SETTING.byKey, 1)?.since ?? 0;

@@ -31,7 +31,13 @@ import { messagesWhere } from "../state/joins.ts";
 import { messageEvent, messageView } from "../state/messages.ts";
 import { pageSize } from "../state/paging.ts";
 import type { AccountRow } from "../state/tables.ts";
-import { MESSAGES, type MessageRow, SENDERS } from "../state/tables.ts";
+import {
+  MESSAGES,
+  type MessageRow,
+  type RoomRow,
+  SENDERS,
+  type SenderRow,
+} from "../state/tables.ts";
 import { authorName } from "../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, VISIBLE } from "../text.ts";
@@ -203,6 +209,18 @@ function append(
     source: command.source ?? "",
     previews: null,
   };
+  storeMessage(context, room, sender, row);
+  return row;
+}
+
+/** Stores the room's next message, and counts it. */
+export function storeMessage(
+  context: ApplyContext,
+  room: RoomRow,
+  sender: SenderRow,
+  row: MessageRow,
+): void {
+  const { state } = context;
   state.messages.append(row);
   sender.sentCount = row.authorSeq;
   sender.lastSeq = row.seq;
@@ -210,9 +228,8 @@ function append(
   state.saveSender(sender);
   room.lastSeq = row.seq;
   room.replyCount = row.repliesSoFar;
-  room.lastSentAtMs = sentAtMs;
+  room.lastSentAtMs = row.sentAtMs;
   context.roomActivity(room);
-  return row;
 }
 
 /** In ascending order: the first ones with `afterSeq` or `fromStart`, otherwise the last ones. */

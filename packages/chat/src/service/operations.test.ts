@@ -247,6 +247,14 @@ async function runCompany(say: Ask, secret: string): Promise<void> {
   await say("bob", "listPeople", { text: "bob" });
   await say("bob", "listAudit", { text: "nothing" });
   await say("bob", "deleteUserGroup", { groupId });
+  await say("ann", "importPerson", { key: "p" });
+  const past = await say("ann", "importRoom", { key: "r", visibility: ROOM_VISIBILITY_PRIVATE });
+  await say("ann", "importMembers", { roomId: past.roomId });
+  await say("ann", "importMessages", {});
+  await say("ann", "findImported", {});
+  const { exportId } = await say("ann", "beginExport", {});
+  for (const name of ["exportPeople", "exportRooms", "exportMessages", "endExport"] as const)
+    await say("ann", name, { exportId });
   await say("ann", "setScimToken", { secret });
   await say("ann", "setEmail", { username: "bob", email: "bob@example.org" });
   await say("ann", "mailLink", { username: "bob" });

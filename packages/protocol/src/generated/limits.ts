@@ -57,6 +57,8 @@ export const LIMITS = {
   groupMembersMax: 10,
   /** The groups of one account. Nobody can leave a group, so groups must not use up its rooms. */
   groupsPerAccountMax: 500,
+  /** How long an export may take. */
+  exportTtlMs: 86400000,
   /** A file in the cluster. */
   clusterFileBytesMax: 104857600,
   /** A file in a bucket. */
@@ -93,6 +95,10 @@ export const LIMITS = {
   unsentFilesPerAccountMax: 20,
   /** How long such a file is kept. */
   unsentFileTtlMs: 86400000,
+  /** The messages of one ImportMessages. */
+  importMessagesMax: 2000,
+  /** The queries of one FindImported, and the members of one ImportMembers. */
+  importItemsMax: 200,
   /** The unspent invites of one account. */
   invitesPerAccountMax: 50,
   /** The unspent invites to one room. */

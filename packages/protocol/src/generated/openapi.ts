@@ -1299,6 +1299,171 @@ export const OPENAPI: object = {
     }
    }
   },
+  "/v1/Chat/BeginExport": {
+   "post": {
+    "operationId": "BeginExport",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Begins an export of all that the caller may see, and ends their earlier one. Its own errors: PERMISSION_DENIED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/BeginExportRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/BeginExportResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/EndExport": {
+   "post": {
+    "operationId": "EndExport",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Lets the servers forget what they have kept for it.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/EndExportRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/EndExportResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/ExportPeople": {
+   "post": {
+    "operationId": "ExportPeople",
+    "tags": [
+     "Chat"
+    ],
+    "description": "A page of its accounts.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/ExportPeopleRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/ExportPeopleResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/ExportRooms": {
+   "post": {
+    "operationId": "ExportRooms",
+    "tags": [
+     "Chat"
+    ],
+    "description": "A page of its rooms.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/ExportRoomsRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/ExportRoomsResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/ExportMessages": {
+   "post": {
+    "operationId": "ExportMessages",
+    "tags": [
+     "Chat"
+    ],
+    "description": "A page of a room's messages. Their reactions name all accounts.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/ExportMessagesRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/ExportMessagesResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
   "/v1/Chat/Upload": {
    "post": {
     "operationId": "Upload",
@@ -1586,6 +1751,171 @@ export const OPENAPI: object = {
        "application/json": {
         "schema": {
          "$ref": "#/components/schemas/SetFileQuotaResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/FindImported": {
+   "post": {
+    "operationId": "FindImported",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Says what earlier imports have made of people, rooms or files, or who else they may be. Its own errors: PERMISSION_DENIED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/FindImportedRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/FindImportedResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/ImportPerson": {
+   "post": {
+    "operationId": "ImportPerson",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Creates an account without a password, or gives the key to an existing one. Its own errors: PERMISSION_DENIED, ACCOUNT_NOT_FOUND.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/ImportPersonRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/ImportPersonResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/ImportRoom": {
+   "post": {
+    "operationId": "ImportRoom",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Creates a room without members. If a public room has its name, that one is used while it has no messages and no guests. Otherwise the name gets a number. Its own errors: PERMISSION_DENIED, ACCOUNT_NOT_FOUND, ROOM_NOT_FOUND.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/ImportRoomRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/ImportRoomResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/ImportMembers": {
+   "post": {
+    "operationId": "ImportMembers",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Adds people to an imported room, but nobody who has been in it before. Its own errors: PERMISSION_DENIED, ROOM_NOT_FOUND.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/ImportMembersRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/ImportMembersResponse"
+        }
+       }
+      }
+     },
+     "default": {
+      "$ref": "#/components/responses/Refusal"
+     }
+    }
+   }
+  },
+  "/v1/Chat/ImportMessages": {
+   "post": {
+    "operationId": "ImportMessages",
+    "tags": [
+     "Chat"
+    ],
+    "description": "Adds messages at the ends of imported rooms, in order. Nobody is notified, and those rooms count as read. A known key takes a newer text, and more reactions and files. What was deleted stays so. After a failure, send them all again. Its own errors: PERMISSION_DENIED.",
+    "requestBody": {
+     "content": {
+      "application/json": {
+       "schema": {
+        "$ref": "#/components/schemas/ImportMessagesRequest"
+       }
+      }
+     }
+    },
+    "responses": {
+     "200": {
+      "description": "Done.",
+      "content": {
+       "application/json": {
+        "schema": {
+         "$ref": "#/components/schemas/ImportMessagesResponse"
         }
        }
       }
@@ -5605,11 +5935,15 @@ export const OPENAPI: object = {
      },
      "card": {
       "$ref": "#/components/schemas/Card",
-      "description": "Only a bot's message can have one. It is shown instead of the body."
+      "description": "Only a bot's or an imported message has one. It is shown instead of the body."
      },
      "previews": {
       "$ref": "#/components/schemas/LinkPreviews",
       "description": "Absent unless one of its links has a preview; see SetLinkPreviews."
+     },
+     "imported": {
+      "type": "boolean",
+      "description": "It came from another chat, and notifies nobody; see ImportMessages. Absent otherwise."
      }
     }
    },
@@ -7762,6 +8096,283 @@ export const OPENAPI: object = {
      }
     }
    },
+   "BeginExportRequest": {
+    "type": "object",
+    "description": "Begins an export of all that the caller may see, and ends their earlier one.",
+    "properties": {
+     "everything": {
+      "type": "boolean",
+      "description": "The whole chat, with its private rooms. Only for the instance owner."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "BeginExportResponse": {
+    "type": "object",
+    "properties": {
+     "export_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "The revision that it shows."
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "EndExportRequest": {
+    "type": "object",
+    "description": "Lets the servers forget what they have kept for it.",
+    "properties": {
+     "export_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "EndExportResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ExportPeopleRequest": {
+    "type": "object",
+    "description": "A page of its accounts.",
+    "properties": {
+     "export_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "after": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "0, or the `next` of the page before."
+     },
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ExportPeopleResponse": {
+    "type": "object",
+    "properties": {
+     "people": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/ExportedPerson"
+      }
+     },
+     "next": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "0 = this is the last page."
+     },
+     "changed": {
+      "type": "boolean",
+      "description": "Some of it has changed since the export began, and is shown as it is now."
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "origin": {
+      "type": "string",
+      "description": "Capitals and digits that tell this chat from others."
+     }
+    }
+   },
+   "ExportedPerson": {
+    "type": "object",
+    "description": "An account in an export.",
+    "properties": {
+     "account": {
+      "$ref": "#/components/schemas/Account"
+     },
+     "email": {
+      "type": "string",
+      "description": "Only the caller's own, unless everything is exported."
+     }
+    }
+   },
+   "ExportRoomsRequest": {
+    "type": "object",
+    "description": "A page of its rooms.",
+    "properties": {
+     "export_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "after": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "0, or the `next` of the page before."
+     },
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ExportRoomsResponse": {
+    "type": "object",
+    "properties": {
+     "rooms": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/ExportedRoom"
+      }
+     },
+     "next": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "0 = this is the last page."
+     },
+     "changed": {
+      "type": "boolean",
+      "description": "Some of it has changed since the export began, and is shown as it is now."
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ExportedRoom": {
+    "type": "object",
+    "description": "A room in an export.",
+    "properties": {
+     "room": {
+      "$ref": "#/components/schemas/Room"
+     },
+     "members": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/ExportedMember"
+      }
+     }
+    }
+   },
+   "ExportedMember": {
+    "type": "object",
+    "description": "A member in an export.",
+    "properties": {
+     "account_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "role": {
+      "$ref": "#/components/schemas/RoomRole"
+     },
+     "hidden_up_to_seq": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "banned": {
+      "type": "boolean",
+      "description": "Listed only if everything is exported."
+     }
+    }
+   },
+   "ExportMessagesRequest": {
+    "type": "object",
+    "description": "A page of a room's messages. Their reactions name all accounts.",
+    "properties": {
+     "export_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "after": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "0, or the `next` of the page before."
+     },
+     "room_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ExportMessagesResponse": {
+    "type": "object",
+    "properties": {
+     "messages": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/Message"
+      }
+     },
+     "next": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "0 = this is the last page."
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
    "UploadRequest": {
     "type": "object",
     "description": "Uploads the next chunk of a file, which stays private until a Send attaches it. Idempotent: to resume, repeat the last chunk and continue from `received`. Unsent files expire after a day. Fails with LIMIT_REACHED at 20 unsent files per account, or at a quota. It takes up to 8 MiB, always into the cluster, and only readers check the hash. New programs use BeginUpload.",
@@ -8174,6 +8785,410 @@ export const OPENAPI: object = {
       "type": "integer",
       "minimum": 0,
       "maximum": 9007199254740991
+     }
+    }
+   },
+   "FindImportedRequest": {
+    "type": "object",
+    "description": "Says what earlier imports have made of people, rooms or files, or who else they may be.",
+    "properties": {
+     "queries": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/ImportQuery"
+      }
+     },
+     "consistency": {
+      "$ref": "#/components/schemas/Consistency"
+     },
+     "min_revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ImportQuery": {
+    "type": "object",
+    "description": "The first of its fields that finds something counts.",
+    "properties": {
+     "key": {
+      "type": "string"
+     },
+     "email": {
+      "type": "string"
+     },
+     "name": {
+      "type": "string",
+      "description": "A username. It finds no account that has another address."
+     },
+     "room_name": {
+      "type": "string",
+      "description": "Of a public room that an import would not fill."
+     }
+    }
+   },
+   "FindImportedResponse": {
+    "type": "object",
+    "properties": {
+     "matches": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/ImportMatch"
+      },
+      "description": "One for each query."
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "stale_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ImportMatch": {
+    "type": "object",
+    "description": "An account, a room or a file.",
+    "properties": {
+     "id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "0 = none."
+     },
+     "name": {
+      "type": "string"
+     },
+     "imported": {
+      "type": "boolean",
+      "description": "An import has it, under this key or another."
+     },
+     "by_key": {
+      "type": "boolean"
+     }
+    }
+   },
+   "ImportPersonRequest": {
+    "type": "object",
+    "description": "Creates an account without a password, or gives the key to an existing one.",
+    "properties": {
+     "key": {
+      "type": "string"
+     },
+     "name": {
+      "type": "string",
+      "description": "The username is made of it, with a number if it is taken."
+     },
+     "display_name": {
+      "type": "string"
+     },
+     "email": {
+      "type": "string",
+      "description": "Whoever has it at the provider gets the account."
+     },
+     "standing": {
+      "$ref": "#/components/schemas/ImportedStanding"
+     },
+     "account_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991,
+      "description": "An existing account, which stays as it is."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "ImportedStanding": {
+    "type": "object",
+    "description": "What kind of account somebody gets.",
+    "properties": {
+     "bot": {
+      "type": "boolean"
+     },
+     "guest": {
+      "type": "boolean"
+     },
+     "admin": {
+      "type": "boolean"
+     },
+     "deactivated": {
+      "type": "boolean"
+     }
+    }
+   },
+   "ImportPersonResponse": {
+    "type": "object",
+    "properties": {
+     "account_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ImportRoomRequest": {
+    "type": "object",
+    "description": "Creates a room without members. If a public room has its name, that one is used while it has no messages and no guests. Otherwise the name gets a number.",
+    "properties": {
+     "key": {
+      "type": "string"
+     },
+     "name": {
+      "type": "string"
+     },
+     "visibility": {
+      "$ref": "#/components/schemas/RoomVisibility"
+     },
+     "topic": {
+      "type": "string"
+     },
+     "created_at_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "archived": {
+      "type": "boolean"
+     },
+     "announcements": {
+      "type": "boolean"
+     },
+     "history_open": {
+      "type": "boolean"
+     },
+     "account_ids": {
+      "type": "array",
+      "items": {
+       "type": "integer",
+       "minimum": 0,
+       "maximum": 9007199254740991
+      },
+      "description": "The people of a direct room. If they have one, it is used."
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "ImportRoomResponse": {
+    "type": "object",
+    "properties": {
+     "room_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ImportMembersRequest": {
+    "type": "object",
+    "description": "Adds people to an imported room, but nobody who has been in it before.",
+    "properties": {
+     "room_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "members": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/ImportedMember"
+      }
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "ImportedMember": {
+    "type": "object",
+    "description": "A member of an imported room.",
+    "properties": {
+     "account_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "role": {
+      "$ref": "#/components/schemas/RoomRole"
+     },
+     "hidden_up_to_key": {
+      "type": "string",
+      "description": "The last message that they must not see; empty = none."
+     },
+     "banned": {
+      "type": "boolean",
+      "description": "They are banned instead."
+     }
+    }
+   },
+   "ImportMembersResponse": {
+    "type": "object",
+    "properties": {
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ImportMessagesRequest": {
+    "type": "object",
+    "description": "Adds messages at the ends of imported rooms, in order. Nobody is notified, and those rooms count as read. A known key takes a newer text, and more reactions and files. What was deleted stays so. After a failure, send them all again.",
+    "properties": {
+     "messages": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/ImportedMessage"
+      }
+     },
+     "request_id": {
+      "type": "string"
+     }
+    }
+   },
+   "ImportedMessage": {
+    "type": "object",
+    "description": "A message as another chat had it.",
+    "properties": {
+     "room_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "key": {
+      "type": "string",
+      "description": "Unique in the room: up to 40 digits, dots and pluses. Rising keys are fastest."
+     },
+     "author_id": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "sent_at_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "body": {
+      "type": "string"
+     },
+     "card": {
+      "type": "string",
+      "contentEncoding": "base64",
+      "description": "An encoded Card."
+     },
+     "edited_at_ms": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     },
+     "thread_key": {
+      "type": "string"
+     },
+     "reply_to_key": {
+      "type": "string"
+     },
+     "mention_ids": {
+      "type": "array",
+      "items": {
+       "type": "integer",
+       "minimum": 0,
+       "maximum": 9007199254740991
+      }
+     },
+     "reactions": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/Reaction"
+      },
+      "description": "With all their accounts."
+     },
+     "pinned": {
+      "type": "boolean"
+     },
+     "client_file_ids": {
+      "type": "array",
+      "items": {
+       "type": "string"
+      },
+      "description": "Uploads of the caller. Each id becomes its file's key."
+     },
+     "kind": {
+      "$ref": "#/components/schemas/ImportedKind"
+     },
+     "sequels": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295,
+      "description": "So many more hold the rest of a long message, under the keys KEY+1, KEY+2 and so on."
+     }
+    }
+   },
+   "ImportedKind": {
+    "type": "string",
+    "enum": [
+     "IMPORTED_KIND_UNSPECIFIED",
+     "IMPORTED_KIND_EDIT",
+     "IMPORTED_KIND_DELETION",
+     "IMPORTED_KIND_MISSING_ROOT"
+    ],
+    "description": "What an ImportedMessage stands for, if not for a message."
+   },
+   "ImportMessagesResponse": {
+    "type": "object",
+    "properties": {
+     "added": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295
+     },
+     "changed": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295
+     },
+     "problems": {
+      "type": "array",
+      "items": {
+       "$ref": "#/components/schemas/ImportProblem"
+      }
+     },
+     "revision": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 9007199254740991
+     }
+    }
+   },
+   "ImportProblem": {
+    "type": "object",
+    "description": "Why a message was left out.",
+    "properties": {
+     "index": {
+      "type": "integer",
+      "minimum": 0,
+      "maximum": 4294967295,
+      "description": "In the request."
+     },
+     "message": {
+      "type": "string"
      }
     }
    },

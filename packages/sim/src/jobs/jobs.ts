@@ -9,6 +9,7 @@ import type { Audience } from "../audience.ts";
 import { APP_AT_LEAST_ONCE, AppEvents } from "../checkers/app-events.ts";
 import { Company } from "../checkers/company.ts";
 import { AT_LEAST_ONCE } from "../checkers/deliveries.ts";
+import { Imports } from "../checkers/imports.ts";
 import { LATER_ONCE, Later } from "../checkers/later.ts";
 import { Pushes } from "../checkers/pushes.ts";
 import { ONCE_A_PERIOD } from "../checkers/schedule.ts";
@@ -16,6 +17,7 @@ import type { Coverage } from "../coverage.ts";
 import type { Report } from "../observer.ts";
 import { BotKeeper } from "../workload/bot-keeper.ts";
 import { actAsDeputy } from "../workload/deputy.ts";
+import { moveIn } from "../workload/mover.ts";
 import { Planner } from "../workload/planner.ts";
 import { Sleepers } from "../workload/sleepers.ts";
 import type { Visitor } from "../workload/visitor.ts";
@@ -68,6 +70,7 @@ export class Jobs {
   readonly #receivers: Receivers;
   readonly #relay: Relay;
   readonly #chore: Chore;
+  readonly #imports: Imports;
   readonly #appEvents: AppEvents;
   readonly #app: App;
   #calmSinceUs = 0;
@@ -80,6 +83,7 @@ export class Jobs {
     this.#relay = new Relay(this.#receivers, report, coverage);
     this.#chore = new Chore(random.branch("chore"), report, coverage);
     this.#later = new Later(report, coverage);
+    this.#imports = new Imports(report, coverage);
     this.#appEvents = new AppEvents(report, coverage);
     this.#app = new App(random.branch("app"), this.#appEvents);
     audience.add(
@@ -88,6 +92,7 @@ export class Jobs {
       this.#later,
       this.#appEvents,
       new Company(report, coverage),
+      this.#imports,
     );
   }
 
@@ -137,6 +142,9 @@ export class Jobs {
       random: random.branch("deputy"),
     };
     visitor.process.deliver(() => void actAsDeputy({ ...deputy, dateMs: () => this.#dateMs() }));
+    const onExported = this.#imports.onExported.bind(this.#imports);
+    const mover = { ...deputy, random: random.branch("mover"), onExported };
+    visitor.process.deliver(() => void moveIn(mover));
   }
 
   /** Nobody causes new tasks, but the receivers are still unwell. */

@@ -280,6 +280,32 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     seedsMax: 2,
   },
   {
+    name: "import-revives",
+    what: "a later import gives a deleted message its text again",
+    edits: [
+      {
+        file: "packages/chat/src/features/imported-messages.ts",
+        search: "if (row.deleted) return false;",
+        replacement: "",
+      },
+    ],
+    caughtBy: ["imports and exports"],
+    seedsMax: 16,
+  },
+  {
+    name: "export-shows-later-edits",
+    what: "an export shows messages as they are when it gets to them",
+    edits: [
+      {
+        file: "packages/chat/src/features/exports.ts",
+        search: "formAt(context, found.message, exportId)",
+        replacement: "found.message",
+      },
+    ],
+    caughtBy: ["imports and exports"],
+    seedsMax: 16,
+  },
+  {
     name: "reads-whoever-reads",
     what: "a session's reads are answered however much of the answers before is not taken yet",
     edits: [

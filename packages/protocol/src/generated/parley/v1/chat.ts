@@ -99,6 +99,18 @@ import { FindMessageAtRequest, FindMessageAtResponse } from "./dates.ts";
 import { ConfirmDeviceRequest, ConfirmDeviceResponse, SignInDeviceRequest, SignInDeviceResponse } from "./devices.ts";
 import { OpenDirectRequest, OpenDirectResponse, OpenGroupRequest, OpenGroupResponse } from "./direct.ts";
 import {
+  BeginExportRequest,
+  BeginExportResponse,
+  EndExportRequest,
+  EndExportResponse,
+  ExportMessagesRequest,
+  ExportMessagesResponse,
+  ExportPeopleRequest,
+  ExportPeopleResponse,
+  ExportRoomsRequest,
+  ExportRoomsResponse,
+} from "./exports.ts";
+import {
   BeginUploadRequest,
   BeginUploadResponse,
   CancelUploadRequest,
@@ -118,6 +130,18 @@ import {
   UploadRequest,
   UploadResponse,
 } from "./files.ts";
+import {
+  FindImportedRequest,
+  FindImportedResponse,
+  ImportMembersRequest,
+  ImportMembersResponse,
+  ImportMessagesRequest,
+  ImportMessagesResponse,
+  ImportPersonRequest,
+  ImportPersonResponse,
+  ImportRoomRequest,
+  ImportRoomResponse,
+} from "./imports.ts";
 import {
   CreateInviteRequest,
   CreateInviteResponse,
@@ -730,6 +754,54 @@ export const ChatService = {
     responseSerialize: (value: OpenGroupResponse): Buffer => Buffer.from(OpenGroupResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): OpenGroupResponse => OpenGroupResponse.decode(value),
   },
+  beginExport: {
+    path: "/parley.v1.Chat/BeginExport" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: BeginExportRequest): Buffer => Buffer.from(BeginExportRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): BeginExportRequest => BeginExportRequest.decode(value),
+    responseSerialize: (value: BeginExportResponse): Buffer => Buffer.from(BeginExportResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): BeginExportResponse => BeginExportResponse.decode(value),
+  },
+  endExport: {
+    path: "/parley.v1.Chat/EndExport" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: EndExportRequest): Buffer => Buffer.from(EndExportRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): EndExportRequest => EndExportRequest.decode(value),
+    responseSerialize: (value: EndExportResponse): Buffer => Buffer.from(EndExportResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): EndExportResponse => EndExportResponse.decode(value),
+  },
+  exportPeople: {
+    path: "/parley.v1.Chat/ExportPeople" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ExportPeopleRequest): Buffer => Buffer.from(ExportPeopleRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ExportPeopleRequest => ExportPeopleRequest.decode(value),
+    responseSerialize: (value: ExportPeopleResponse): Buffer =>
+      Buffer.from(ExportPeopleResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ExportPeopleResponse => ExportPeopleResponse.decode(value),
+  },
+  exportRooms: {
+    path: "/parley.v1.Chat/ExportRooms" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ExportRoomsRequest): Buffer => Buffer.from(ExportRoomsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ExportRoomsRequest => ExportRoomsRequest.decode(value),
+    responseSerialize: (value: ExportRoomsResponse): Buffer => Buffer.from(ExportRoomsResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ExportRoomsResponse => ExportRoomsResponse.decode(value),
+  },
+  exportMessages: {
+    path: "/parley.v1.Chat/ExportMessages" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ExportMessagesRequest): Buffer =>
+      Buffer.from(ExportMessagesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ExportMessagesRequest => ExportMessagesRequest.decode(value),
+    responseSerialize: (value: ExportMessagesResponse): Buffer =>
+      Buffer.from(ExportMessagesResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ExportMessagesResponse => ExportMessagesResponse.decode(value),
+  },
   upload: {
     path: "/parley.v1.Chat/Upload" as const,
     requestStream: false as const,
@@ -814,6 +886,56 @@ export const ChatService = {
     responseSerialize: (value: SetFileQuotaResponse): Buffer =>
       Buffer.from(SetFileQuotaResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SetFileQuotaResponse => SetFileQuotaResponse.decode(value),
+  },
+  findImported: {
+    path: "/parley.v1.Chat/FindImported" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: FindImportedRequest): Buffer => Buffer.from(FindImportedRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): FindImportedRequest => FindImportedRequest.decode(value),
+    responseSerialize: (value: FindImportedResponse): Buffer =>
+      Buffer.from(FindImportedResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): FindImportedResponse => FindImportedResponse.decode(value),
+  },
+  importPerson: {
+    path: "/parley.v1.Chat/ImportPerson" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ImportPersonRequest): Buffer => Buffer.from(ImportPersonRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ImportPersonRequest => ImportPersonRequest.decode(value),
+    responseSerialize: (value: ImportPersonResponse): Buffer =>
+      Buffer.from(ImportPersonResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ImportPersonResponse => ImportPersonResponse.decode(value),
+  },
+  importRoom: {
+    path: "/parley.v1.Chat/ImportRoom" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ImportRoomRequest): Buffer => Buffer.from(ImportRoomRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ImportRoomRequest => ImportRoomRequest.decode(value),
+    responseSerialize: (value: ImportRoomResponse): Buffer => Buffer.from(ImportRoomResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ImportRoomResponse => ImportRoomResponse.decode(value),
+  },
+  importMembers: {
+    path: "/parley.v1.Chat/ImportMembers" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ImportMembersRequest): Buffer => Buffer.from(ImportMembersRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ImportMembersRequest => ImportMembersRequest.decode(value),
+    responseSerialize: (value: ImportMembersResponse): Buffer =>
+      Buffer.from(ImportMembersResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ImportMembersResponse => ImportMembersResponse.decode(value),
+  },
+  importMessages: {
+    path: "/parley.v1.Chat/ImportMessages" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ImportMessagesRequest): Buffer =>
+      Buffer.from(ImportMessagesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ImportMessagesRequest => ImportMessagesRequest.decode(value),
+    responseSerialize: (value: ImportMessagesResponse): Buffer =>
+      Buffer.from(ImportMessagesResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ImportMessagesResponse => ImportMessagesResponse.decode(value),
   },
   createInvite: {
     path: "/parley.v1.Chat/CreateInvite" as const,
@@ -1732,6 +1854,11 @@ export interface ChatServer extends UntypedServiceImplementation {
   confirmDevice: handleUnaryCall<ConfirmDeviceRequest, ConfirmDeviceResponse>;
   openDirect: handleUnaryCall<OpenDirectRequest, OpenDirectResponse>;
   openGroup: handleUnaryCall<OpenGroupRequest, OpenGroupResponse>;
+  beginExport: handleUnaryCall<BeginExportRequest, BeginExportResponse>;
+  endExport: handleUnaryCall<EndExportRequest, EndExportResponse>;
+  exportPeople: handleUnaryCall<ExportPeopleRequest, ExportPeopleResponse>;
+  exportRooms: handleUnaryCall<ExportRoomsRequest, ExportRoomsResponse>;
+  exportMessages: handleUnaryCall<ExportMessagesRequest, ExportMessagesResponse>;
   upload: handleUnaryCall<UploadRequest, UploadResponse>;
   beginUpload: handleUnaryCall<BeginUploadRequest, BeginUploadResponse>;
   uploadPiece: handleUnaryCall<UploadPieceRequest, UploadPieceResponse>;
@@ -1741,6 +1868,11 @@ export interface ChatServer extends UntypedServiceImplementation {
   setAccountFileQuota: handleUnaryCall<SetAccountFileQuotaRequest, SetAccountFileQuotaResponse>;
   download: handleUnaryCall<DownloadRequest, DownloadResponse>;
   setFileQuota: handleUnaryCall<SetFileQuotaRequest, SetFileQuotaResponse>;
+  findImported: handleUnaryCall<FindImportedRequest, FindImportedResponse>;
+  importPerson: handleUnaryCall<ImportPersonRequest, ImportPersonResponse>;
+  importRoom: handleUnaryCall<ImportRoomRequest, ImportRoomResponse>;
+  importMembers: handleUnaryCall<ImportMembersRequest, ImportMembersResponse>;
+  importMessages: handleUnaryCall<ImportMessagesRequest, ImportMessagesResponse>;
   createInvite: handleUnaryCall<CreateInviteRequest, CreateInviteResponse>;
   listInvites: handleUnaryCall<ListInvitesRequest, ListInvitesResponse>;
   revokeInvite: handleUnaryCall<RevokeInviteRequest, RevokeInviteResponse>;
@@ -2428,6 +2560,81 @@ export interface ChatClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: OpenGroupResponse) => void,
   ): ClientUnaryCall;
+  beginExport(
+    request: BeginExportRequest,
+    callback: (error: ServiceError | null, response: BeginExportResponse) => void,
+  ): ClientUnaryCall;
+  beginExport(
+    request: BeginExportRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: BeginExportResponse) => void,
+  ): ClientUnaryCall;
+  beginExport(
+    request: BeginExportRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: BeginExportResponse) => void,
+  ): ClientUnaryCall;
+  endExport(
+    request: EndExportRequest,
+    callback: (error: ServiceError | null, response: EndExportResponse) => void,
+  ): ClientUnaryCall;
+  endExport(
+    request: EndExportRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: EndExportResponse) => void,
+  ): ClientUnaryCall;
+  endExport(
+    request: EndExportRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: EndExportResponse) => void,
+  ): ClientUnaryCall;
+  exportPeople(
+    request: ExportPeopleRequest,
+    callback: (error: ServiceError | null, response: ExportPeopleResponse) => void,
+  ): ClientUnaryCall;
+  exportPeople(
+    request: ExportPeopleRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ExportPeopleResponse) => void,
+  ): ClientUnaryCall;
+  exportPeople(
+    request: ExportPeopleRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ExportPeopleResponse) => void,
+  ): ClientUnaryCall;
+  exportRooms(
+    request: ExportRoomsRequest,
+    callback: (error: ServiceError | null, response: ExportRoomsResponse) => void,
+  ): ClientUnaryCall;
+  exportRooms(
+    request: ExportRoomsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ExportRoomsResponse) => void,
+  ): ClientUnaryCall;
+  exportRooms(
+    request: ExportRoomsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ExportRoomsResponse) => void,
+  ): ClientUnaryCall;
+  exportMessages(
+    request: ExportMessagesRequest,
+    callback: (error: ServiceError | null, response: ExportMessagesResponse) => void,
+  ): ClientUnaryCall;
+  exportMessages(
+    request: ExportMessagesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ExportMessagesResponse) => void,
+  ): ClientUnaryCall;
+  exportMessages(
+    request: ExportMessagesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ExportMessagesResponse) => void,
+  ): ClientUnaryCall;
   upload(
     request: UploadRequest,
     callback: (error: ServiceError | null, response: UploadResponse) => void,
@@ -2562,6 +2769,81 @@ export interface ChatClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SetFileQuotaResponse) => void,
+  ): ClientUnaryCall;
+  findImported(
+    request: FindImportedRequest,
+    callback: (error: ServiceError | null, response: FindImportedResponse) => void,
+  ): ClientUnaryCall;
+  findImported(
+    request: FindImportedRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: FindImportedResponse) => void,
+  ): ClientUnaryCall;
+  findImported(
+    request: FindImportedRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: FindImportedResponse) => void,
+  ): ClientUnaryCall;
+  importPerson(
+    request: ImportPersonRequest,
+    callback: (error: ServiceError | null, response: ImportPersonResponse) => void,
+  ): ClientUnaryCall;
+  importPerson(
+    request: ImportPersonRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ImportPersonResponse) => void,
+  ): ClientUnaryCall;
+  importPerson(
+    request: ImportPersonRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ImportPersonResponse) => void,
+  ): ClientUnaryCall;
+  importRoom(
+    request: ImportRoomRequest,
+    callback: (error: ServiceError | null, response: ImportRoomResponse) => void,
+  ): ClientUnaryCall;
+  importRoom(
+    request: ImportRoomRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ImportRoomResponse) => void,
+  ): ClientUnaryCall;
+  importRoom(
+    request: ImportRoomRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ImportRoomResponse) => void,
+  ): ClientUnaryCall;
+  importMembers(
+    request: ImportMembersRequest,
+    callback: (error: ServiceError | null, response: ImportMembersResponse) => void,
+  ): ClientUnaryCall;
+  importMembers(
+    request: ImportMembersRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ImportMembersResponse) => void,
+  ): ClientUnaryCall;
+  importMembers(
+    request: ImportMembersRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ImportMembersResponse) => void,
+  ): ClientUnaryCall;
+  importMessages(
+    request: ImportMessagesRequest,
+    callback: (error: ServiceError | null, response: ImportMessagesResponse) => void,
+  ): ClientUnaryCall;
+  importMessages(
+    request: ImportMessagesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ImportMessagesResponse) => void,
+  ): ClientUnaryCall;
+  importMessages(
+    request: ImportMessagesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ImportMessagesResponse) => void,
   ): ClientUnaryCall;
   createInvite(
     request: CreateInviteRequest,

@@ -34,6 +34,7 @@ import {
 } from "./bots.ts";
 import { ConfirmDeviceRequest, SignInDeviceCommand } from "./devices.ts";
 import { OpenDirectCommand, OpenGroupCommand } from "./direct.ts";
+import { BeginExportCommand, EndExportCommand } from "./exports.ts";
 import {
   BeginUploadCommand,
   CancelUploadCommand,
@@ -44,6 +45,13 @@ import {
   UploadCommand,
   UploadPieceCommand,
 } from "./files.ts";
+import {
+  ImportMembersCommand,
+  ImportMessageCommand,
+  ImportPersonCommand,
+  ImportRoomCommand,
+  MarkImportReadCommand,
+} from "./imports.ts";
 import { CreateInviteCommand, RevokeInviteCommand } from "./invites.ts";
 import { AdvanceJobCursorCommand } from "./job_cursors.ts";
 import {
@@ -243,6 +251,13 @@ export interface Command {
     | { $case: "setAccountFileQuota"; value: SetAccountFileQuotaCommand }
     | { $case: "moveFile"; value: MoveFileCommand }
     | { $case: "sweepFiles"; value: SweepFilesCommand }
+    | { $case: "beginExport"; value: BeginExportCommand }
+    | { $case: "endExport"; value: EndExportCommand }
+    | { $case: "importPerson"; value: ImportPersonCommand }
+    | { $case: "importRoom"; value: ImportRoomCommand }
+    | { $case: "importMembers"; value: ImportMembersCommand }
+    | { $case: "importMessage"; value: ImportMessageCommand }
+    | { $case: "markImportRead"; value: MarkImportReadCommand }
     | undefined;
 }
 
@@ -609,6 +624,27 @@ export const Command: MessageFns<Command> = {
         break;
       case "sweepFiles":
         SweepFilesCommand.encode(message.op.value, writer.uint32(1370).fork()).join();
+        break;
+      case "beginExport":
+        BeginExportCommand.encode(message.op.value, writer.uint32(1378).fork()).join();
+        break;
+      case "endExport":
+        EndExportCommand.encode(message.op.value, writer.uint32(1386).fork()).join();
+        break;
+      case "importPerson":
+        ImportPersonCommand.encode(message.op.value, writer.uint32(1426).fork()).join();
+        break;
+      case "importRoom":
+        ImportRoomCommand.encode(message.op.value, writer.uint32(1434).fork()).join();
+        break;
+      case "importMembers":
+        ImportMembersCommand.encode(message.op.value, writer.uint32(1442).fork()).join();
+        break;
+      case "importMessage":
+        ImportMessageCommand.encode(message.op.value, writer.uint32(1458).fork()).join();
+        break;
+      case "markImportRead":
+        MarkImportReadCommand.encode(message.op.value, writer.uint32(1466).fork()).join();
         break;
     }
     return writer;
@@ -1613,6 +1649,62 @@ export const Command: MessageFns<Command> = {
             }
 
             message.op = { $case: "sweepFiles", value: SweepFilesCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 172: {
+            if (tag !== 1378) {
+              break;
+            }
+
+            message.op = { $case: "beginExport", value: BeginExportCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 173: {
+            if (tag !== 1386) {
+              break;
+            }
+
+            message.op = { $case: "endExport", value: EndExportCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 178: {
+            if (tag !== 1426) {
+              break;
+            }
+
+            message.op = { $case: "importPerson", value: ImportPersonCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 179: {
+            if (tag !== 1434) {
+              break;
+            }
+
+            message.op = { $case: "importRoom", value: ImportRoomCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 180: {
+            if (tag !== 1442) {
+              break;
+            }
+
+            message.op = { $case: "importMembers", value: ImportMembersCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 182: {
+            if (tag !== 1458) {
+              break;
+            }
+
+            message.op = { $case: "importMessage", value: ImportMessageCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 183: {
+            if (tag !== 1466) {
+              break;
+            }
+
+            message.op = { $case: "markImportRead", value: MarkImportReadCommand.decode(reader, reader.uint32()) };
             continue;
           }
         }

@@ -87,6 +87,18 @@ import { ConfirmDeviceRequest, ConfirmDeviceResponse, SignInDeviceRequest, SignI
 import { OpenDirectRequest, OpenDirectResponse, OpenGroupRequest, OpenGroupResponse } from "./direct.ts";
 import { Error } from "./errors.ts";
 import {
+  BeginExportRequest,
+  BeginExportResponse,
+  EndExportRequest,
+  EndExportResponse,
+  ExportMessagesRequest,
+  ExportMessagesResponse,
+  ExportPeopleRequest,
+  ExportPeopleResponse,
+  ExportRoomsRequest,
+  ExportRoomsResponse,
+} from "./exports.ts";
+import {
   BeginUploadRequest,
   BeginUploadResponse,
   CancelUploadRequest,
@@ -106,6 +118,18 @@ import {
   UploadRequest,
   UploadResponse,
 } from "./files.ts";
+import {
+  FindImportedRequest,
+  FindImportedResponse,
+  ImportMembersRequest,
+  ImportMembersResponse,
+  ImportMessagesRequest,
+  ImportMessagesResponse,
+  ImportPersonRequest,
+  ImportPersonResponse,
+  ImportRoomRequest,
+  ImportRoomResponse,
+} from "./imports.ts";
 import {
   CreateInviteRequest,
   CreateInviteResponse,
@@ -540,6 +564,16 @@ export interface Request {
     | { $case: "getFileLink"; value: GetFileLinkRequest }
     | { $case: "listFiles"; value: ListFilesRequest }
     | { $case: "setAccountFileQuota"; value: SetAccountFileQuotaRequest }
+    | { $case: "beginExport"; value: BeginExportRequest }
+    | { $case: "endExport"; value: EndExportRequest }
+    | { $case: "exportPeople"; value: ExportPeopleRequest }
+    | { $case: "exportRooms"; value: ExportRoomsRequest }
+    | { $case: "exportMessages"; value: ExportMessagesRequest }
+    | { $case: "findImported"; value: FindImportedRequest }
+    | { $case: "importPerson"; value: ImportPersonRequest }
+    | { $case: "importRoom"; value: ImportRoomRequest }
+    | { $case: "importMembers"; value: ImportMembersRequest }
+    | { $case: "importMessages"; value: ImportMessagesRequest }
     | undefined;
 }
 
@@ -686,6 +720,16 @@ export interface Reply {
     | { $case: "getFileLink"; value: GetFileLinkResponse }
     | { $case: "listFiles"; value: ListFilesResponse }
     | { $case: "setAccountFileQuota"; value: SetAccountFileQuotaResponse }
+    | { $case: "beginExport"; value: BeginExportResponse }
+    | { $case: "endExport"; value: EndExportResponse }
+    | { $case: "exportPeople"; value: ExportPeopleResponse }
+    | { $case: "exportRooms"; value: ExportRoomsResponse }
+    | { $case: "exportMessages"; value: ExportMessagesResponse }
+    | { $case: "findImported"; value: FindImportedResponse }
+    | { $case: "importPerson"; value: ImportPersonResponse }
+    | { $case: "importRoom"; value: ImportRoomResponse }
+    | { $case: "importMembers"; value: ImportMembersResponse }
+    | { $case: "importMessages"; value: ImportMessagesResponse }
     | undefined;
 }
 
@@ -1803,6 +1847,36 @@ export const Request: MessageFns<Request> = {
         break;
       case "setAccountFileQuota":
         SetAccountFileQuotaRequest.encode(message.op.value, writer.uint32(1354).fork()).join();
+        break;
+      case "beginExport":
+        BeginExportRequest.encode(message.op.value, writer.uint32(1378).fork()).join();
+        break;
+      case "endExport":
+        EndExportRequest.encode(message.op.value, writer.uint32(1386).fork()).join();
+        break;
+      case "exportPeople":
+        ExportPeopleRequest.encode(message.op.value, writer.uint32(1394).fork()).join();
+        break;
+      case "exportRooms":
+        ExportRoomsRequest.encode(message.op.value, writer.uint32(1402).fork()).join();
+        break;
+      case "exportMessages":
+        ExportMessagesRequest.encode(message.op.value, writer.uint32(1410).fork()).join();
+        break;
+      case "findImported":
+        FindImportedRequest.encode(message.op.value, writer.uint32(1418).fork()).join();
+        break;
+      case "importPerson":
+        ImportPersonRequest.encode(message.op.value, writer.uint32(1426).fork()).join();
+        break;
+      case "importRoom":
+        ImportRoomRequest.encode(message.op.value, writer.uint32(1434).fork()).join();
+        break;
+      case "importMembers":
+        ImportMembersRequest.encode(message.op.value, writer.uint32(1442).fork()).join();
+        break;
+      case "importMessages":
+        ImportMessagesRequest.encode(message.op.value, writer.uint32(1450).fork()).join();
         break;
     }
     return writer;
@@ -2966,6 +3040,86 @@ export const Request: MessageFns<Request> = {
             };
             continue;
           }
+          case 172: {
+            if (tag !== 1378) {
+              break;
+            }
+
+            message.op = { $case: "beginExport", value: BeginExportRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 173: {
+            if (tag !== 1386) {
+              break;
+            }
+
+            message.op = { $case: "endExport", value: EndExportRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 174: {
+            if (tag !== 1394) {
+              break;
+            }
+
+            message.op = { $case: "exportPeople", value: ExportPeopleRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 175: {
+            if (tag !== 1402) {
+              break;
+            }
+
+            message.op = { $case: "exportRooms", value: ExportRoomsRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 176: {
+            if (tag !== 1410) {
+              break;
+            }
+
+            message.op = { $case: "exportMessages", value: ExportMessagesRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 177: {
+            if (tag !== 1418) {
+              break;
+            }
+
+            message.op = { $case: "findImported", value: FindImportedRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 178: {
+            if (tag !== 1426) {
+              break;
+            }
+
+            message.op = { $case: "importPerson", value: ImportPersonRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 179: {
+            if (tag !== 1434) {
+              break;
+            }
+
+            message.op = { $case: "importRoom", value: ImportRoomRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 180: {
+            if (tag !== 1442) {
+              break;
+            }
+
+            message.op = { $case: "importMembers", value: ImportMembersRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 181: {
+            if (tag !== 1450) {
+              break;
+            }
+
+            message.op = { $case: "importMessages", value: ImportMessagesRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3402,6 +3556,36 @@ export const Reply: MessageFns<Reply> = {
         break;
       case "setAccountFileQuota":
         SetAccountFileQuotaResponse.encode(message.result.value, writer.uint32(1354).fork()).join();
+        break;
+      case "beginExport":
+        BeginExportResponse.encode(message.result.value, writer.uint32(1378).fork()).join();
+        break;
+      case "endExport":
+        EndExportResponse.encode(message.result.value, writer.uint32(1386).fork()).join();
+        break;
+      case "exportPeople":
+        ExportPeopleResponse.encode(message.result.value, writer.uint32(1394).fork()).join();
+        break;
+      case "exportRooms":
+        ExportRoomsResponse.encode(message.result.value, writer.uint32(1402).fork()).join();
+        break;
+      case "exportMessages":
+        ExportMessagesResponse.encode(message.result.value, writer.uint32(1410).fork()).join();
+        break;
+      case "findImported":
+        FindImportedResponse.encode(message.result.value, writer.uint32(1418).fork()).join();
+        break;
+      case "importPerson":
+        ImportPersonResponse.encode(message.result.value, writer.uint32(1426).fork()).join();
+        break;
+      case "importRoom":
+        ImportRoomResponse.encode(message.result.value, writer.uint32(1434).fork()).join();
+        break;
+      case "importMembers":
+        ImportMembersResponse.encode(message.result.value, writer.uint32(1442).fork()).join();
+        break;
+      case "importMessages":
+        ImportMessagesResponse.encode(message.result.value, writer.uint32(1450).fork()).join();
         break;
     }
     return writer;
@@ -4611,6 +4795,86 @@ export const Reply: MessageFns<Reply> = {
               $case: "setAccountFileQuota",
               value: SetAccountFileQuotaResponse.decode(reader, reader.uint32()),
             };
+            continue;
+          }
+          case 172: {
+            if (tag !== 1378) {
+              break;
+            }
+
+            message.result = { $case: "beginExport", value: BeginExportResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 173: {
+            if (tag !== 1386) {
+              break;
+            }
+
+            message.result = { $case: "endExport", value: EndExportResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 174: {
+            if (tag !== 1394) {
+              break;
+            }
+
+            message.result = { $case: "exportPeople", value: ExportPeopleResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 175: {
+            if (tag !== 1402) {
+              break;
+            }
+
+            message.result = { $case: "exportRooms", value: ExportRoomsResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 176: {
+            if (tag !== 1410) {
+              break;
+            }
+
+            message.result = { $case: "exportMessages", value: ExportMessagesResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 177: {
+            if (tag !== 1418) {
+              break;
+            }
+
+            message.result = { $case: "findImported", value: FindImportedResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 178: {
+            if (tag !== 1426) {
+              break;
+            }
+
+            message.result = { $case: "importPerson", value: ImportPersonResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 179: {
+            if (tag !== 1434) {
+              break;
+            }
+
+            message.result = { $case: "importRoom", value: ImportRoomResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 180: {
+            if (tag !== 1442) {
+              break;
+            }
+
+            message.result = { $case: "importMembers", value: ImportMembersResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 181: {
+            if (tag !== 1450) {
+              break;
+            }
+
+            message.result = { $case: "importMessages", value: ImportMessagesResponse.decode(reader, reader.uint32()) };
             continue;
           }
         }

@@ -347,12 +347,16 @@ export interface Message {
     | undefined;
   /** Up to 8, in the author's order. A deleted message has none. */
   attachments: Attachment[];
-  /** Only a bot's message can have one. It is shown instead of the body. */
+  /** Only a bot's or an imported message has one. It is shown instead of the body. */
   card?:
     | Card
     | undefined;
   /** Absent unless one of its links has a preview; see SetLinkPreviews. */
-  previews?: LinkPreviews | undefined;
+  previews?:
+    | LinkPreviews
+    | undefined;
+  /** It came from another chat, and notifies nobody; see ImportMessages. Absent otherwise. */
+  imported?: boolean | undefined;
 }
 
 /** The previews of a message's links. */
@@ -1471,6 +1475,7 @@ function createBaseMessage(): Message {
     attachments: [],
     card: undefined,
     previews: undefined,
+    imported: undefined,
   };
 }
 
@@ -1545,6 +1550,9 @@ export const Message: MessageFns<Message> = {
     }
     if (message.previews !== undefined) {
       LinkPreviews.encode(message.previews, writer.uint32(178).fork()).join();
+    }
+    if (message.imported !== undefined) {
+      writer.uint32(184).bool(message.imported);
     }
     return writer;
   },
@@ -1746,6 +1754,14 @@ export const Message: MessageFns<Message> = {
             }
 
             message.previews = LinkPreviews.decode(reader, reader.uint32());
+            continue;
+          }
+          case 23: {
+            if (tag !== 184) {
+              break;
+            }
+
+            message.imported = reader.bool();
             continue;
           }
         }
