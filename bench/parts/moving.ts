@@ -73,6 +73,9 @@ async function move({ program }: Options, count: number) {
     const args = ["--import", TELL_PEAK, program, ...words, "--json"];
     const { stdout, stderr } = await promisify(execFile)(process.execPath, args, { env });
     const { messages } = JSON.parse(stdout);
+    console.error(
+      `${words[0]} of ${whole(count)}: ${whole(perSecondSince(beganMs, count))} a second`,
+    );
     if (!(messages >= count))
       throw new Error(`${words[0]} has moved ${messages} of ${count} messages`);
     return {

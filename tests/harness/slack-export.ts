@@ -22,7 +22,7 @@ export async function writeZip(path: string, files: Iterable<ExportFile>): Promi
 
 /**
  * `count` is rounded up to hundreds. Of ten messages, two are replies, one has two reactions, and
- * one has markup and a mention.
+ * one has markup and a mention. Nine people write in a room on a day.
  */
 export function* busyWorkspace(
   count: number,
@@ -49,7 +49,7 @@ export function* busyWorkspace(
       return {
         type: "message",
         ts: tsOf(at),
-        user: user(number * 7),
+        user: user(file * 7 + (at % 9)),
         text: turn === 5 ? `<@U1> *look* ${text}` : text,
         blocks: [{ type: "rich_text", elements: [{ type: "rich_text_section", elements }] }],
         thread_ts: turn < 3 ? tsOf(at - turn) : undefined,

@@ -47,7 +47,22 @@ test("an export with every known quirk arrives as it was", QUICK, async () => {
   const { ann, json, line, other, folder } = await quirky();
   const report = await json(line);
   expect(Object.entries(report).slice(-5)).toEqual(Object.entries(COUNTS));
-  expect(report.skipped.map(({ why }: { why: string }) => why).sort()).toMatchInlineSnapshot();
+  expect(report.skipped.map(({ why }: { why: string }) => why).sort()).toMatchInlineSnapshot(`
+    [
+      "days of rooms that no list names",
+      "days whose file is not a list in JSON",
+      "files that hold no messages",
+      "files: Slack asks to sign in, so the export's token has ended",
+      "files: deleted in Slack",
+      "files: hidden by the limit of Slack's plan",
+      "files: kept by another service, so they are links",
+      "files: not of the size that the export gives",
+      "files: redirected to another host",
+      "names that lead out of the export",
+      "notices, such as who joined",
+      "records without a time",
+    ]
+  `);
 
   const cafe = await roomOf(ann, "café");
   expect(cafe.bodies.slice(0, -2)).toEqual([

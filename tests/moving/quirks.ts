@@ -43,7 +43,7 @@ export const LISTS = {
 const MARKUP = [
   said(1, "*bold* _it_ ~gone~ <https://example.org/a|a link> &lt;b&gt; &amp;amp; :tada: :ours:"),
   said(2, "<@UANN> <#C00000001> <!here> <!subteam^S1|@ops>", { edited: { ts: ts(50) } }),
-  said(3, "```*as* <http://typed.example|typed.example>```\n&gt; quoted"),
+  said(3, "```*as* <http://typed.example|typed.example>```\n&gt; <tel:+1|quoted>"),
   said(
     4,
     "",

@@ -66,11 +66,15 @@ export function wasImported({ db }: Rows, id: number): boolean {
 }
 
 export function checkMessageKey(key: string): void {
-  ensure(/^[\d.+]{0,40}$/.test(key), "A message's key has up to 40 digits, dots and pluses.");
+  ensure(
+    key === "" || /^[\d.+]{1,40}$/.test(key),
+    "A message's key has up to 40 digits, dots and pluses.",
+  );
 }
 
+/** The key comes first, so that each author's ids grow at one place of their index. */
 export function clientIdOf(roomId: number, key: string): string {
-  return `${IMPORTED_MARK}${roomId}/${key}`;
+  return `${IMPORTED_MARK}${key} ${roomId}`;
 }
 
 /** It remembers only what the tables say, so that a message with a rising key needs no query. */
@@ -94,8 +98,9 @@ class ImportedMessages {
   }
 
   find({ id: roomId }: RoomRow, key: string): MessageRow | undefined {
+    if (key === "") return undefined;
     const id = clientIdOf(roomId, key);
-    if (key === "" || id > (this.#highest.get(roomId) ?? id)) return undefined;
+    if (id > (this.#highest.get(roomId) ?? id)) return undefined;
     return this.#state.db.get(BY_KEY, roomId, id);
   }
 

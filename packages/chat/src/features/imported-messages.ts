@@ -10,12 +10,14 @@ import {
   LIMITS,
   MentionList,
   Message,
+  messageOf,
   ParleyError,
   type Reaction,
   ReactionList,
+  RecordActCommand,
   ThreadSummary,
 } from "@parley/protocol";
-import type { Actor } from "../actor.ts";
+import { type Actor, NOBODY } from "../actor.ts";
 import type { AskedNode, Caller } from "../asked-node.ts";
 import { NO_BYTES } from "../bytes.ts";
 import {
@@ -26,7 +28,6 @@ import {
   ensure,
   isId,
   isWhole,
-  noAccount,
 } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { logged, served } from "../operation.ts";
@@ -74,6 +75,7 @@ const FOLLOWED = FOLLOWS.where(
   "account_id = ? AND room_id = ? AND following = 1 ORDER BY thread_root_seq",
 );
 const SEQUELS_MAX = 99;
+const NO_AUTHOR = "The author has no account.";
 
 const isGone = ({ kind }: ImportedMessage) => kind === DELETION || kind === MISSING_ROOT;
 
@@ -89,6 +91,7 @@ const importMessages = served("importMessages", async (node, { messages }, calle
   const submit = async (message: ImportedMessage, index: number) => {
     const { roomId } = message;
     try {
+      ensure(node.accessCache.account(message.authorId) !== undefined, NO_AUTHOR);
       const afterKey = lastKeys.get(roomId) ?? "";
       const command = node.command("importMessage", { message, afterKey }, actor);
       if (message.kind !== EDIT) lastKeys.set(roomId, message.key);
@@ -102,7 +105,9 @@ const importMessages = served("importMessages", async (node, { messages }, calle
       response.problems.push({ index, message: problemOf(ParleyError.from(cause)) });
     }
   };
-  await Promise.all(messages.map(submit));
+  const act = { action: "import.messages", actorId: actor.accountId, detail: `${messages.length}` };
+  const entry = node.command("recordAct", messageOf(RecordActCommand, act), NOBODY);
+  await Promise.all([node.submit(entry, caller), ...messages.map(submit)]);
   await markRead(node, lastSeqs, patient, actor);
   return encode(ImportMessagesResponse, { ...response, revision: node.accessCache.appliedIndex });
 });
@@ -167,7 +172,7 @@ const importMessage = logged("importMessage", ImportOutcome, {
     const room = imported.room(message.roomId);
     if (command.afterKey !== "" && !imported.has(room, command.afterKey))
       throw new ParleyError("PREDECESSOR_MISSING", "The message before this one has not arrived.");
-    if (context.state.account(message.authorId) === undefined) throw noAccount();
+    ensure(context.state.account(message.authorId) !== undefined, NO_AUTHOR);
     const known = imported.find(room, message.key);
     const added = known === undefined && message.kind !== EDIT;
     const changed = known !== undefined && revise(context, room, known, message);
@@ -229,11 +234,20 @@ function append(context: ApplyContext, room: RoomRow, message: ImportedMessage):
     const view = messageView(row, authorName(state.account(authorId)));
     context.toRoom(roomId, messageEvent(id, encode(Message, view)));
   }
-  if (root === undefined || deleted) return;
+  if (root && !deleted) countReply(context, room, root, row);
+}
+
+function countReply(context: ApplyContext, room: RoomRow, root: MessageRow, row: MessageRow): void {
+  const { state, revision } = context;
   const summary = { thread: summaryWith(root, row) };
   // A tombstone keeps its revision, on which unread counts rely.
   if (root.deleted) state.messages.update(root, summary);
-  else context.publishMessage(room, root, summary);
+  else if (room.memberCount > 0) context.publishMessage(room, root, summary);
+  else {
+    // Nobody would get an event.
+    context.tell("onMessageChanged", root);
+    state.messages.update(root, { thread: summary.thread, changedRevision: revision });
+  }
 }
 
 /** Returns whether anything was new. Of two texts, the one that was edited later wins. */

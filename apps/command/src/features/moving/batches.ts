@@ -1,10 +1,13 @@
 // Sends messages in order. One batch is under way while the next one is filled.
+
+import { setImmediate } from "node:timers/promises";
 import { type ImportedMessage, LIMITS } from "@parley/protocol";
 import type { Destination } from "./destination.ts";
 import type { Report } from "./report.ts";
 
 /** With the message that exceeds it, a batch still fits a frame. */
 const BYTES_MAX = LIMITS.clientFrameBytesMax * 0.75;
+const TURNS_TO_SEND = 4;
 
 export class Batches {
   readonly #to: Destination;
@@ -36,6 +39,8 @@ export class Batches {
     this.#underWay = this.#store(this.#messages.splice(0));
     // The next call throws it.
     this.#underWay.catch(() => {});
+    // It must reach the socket before filling the next one occupies the thread.
+    for (let turn = 0; turn < TURNS_TO_SEND; turn += 1) await setImmediate();
   }
 
   /** Resolves once all are stored. */

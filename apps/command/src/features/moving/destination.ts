@@ -45,8 +45,9 @@ export class Destination {
 }
 
 export function chunksOf<Item>(all: readonly Item[], size: number): Item[][] {
-  const length = Math.ceil(all.length / size);
-  return Array.from({ length }, (_, at) => all.slice(at * size, (at + 1) * size));
+  const chunks: Item[][] = [];
+  for (let at = 0; at < all.length; at += size) chunks.push(all.slice(at, at + size));
+  return chunks;
 }
 
 /** A name or a topic, short enough for any request. The servers cut it to size. */

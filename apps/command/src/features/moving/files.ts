@@ -94,7 +94,7 @@ export class Files {
     if (file.mode === "tombstone") return "deleted in Slack";
     if (file.mode === "hidden_by_limit") return "hidden by the limit of Slack's plan";
     if (isExternal(file)) return "kept by another service, so they are links";
-    if (Number(file.size) > BYTES_MAX) return "too large";
+    if (Number(textOf(file.size)) > BYTES_MAX) return "too large";
     if (this.#inside.has(textOf(file.id))) return undefined;
     const url = addressOf(file);
     if (url === null) return "the export has neither them nor their address";
@@ -112,7 +112,7 @@ export class Files {
     const copy = await open(path, "wx+", 0o600);
     try {
       await rm(path);
-      const size = await fill(copy, this.#bytesOf(file), Number(file.size));
+      const size = await fill(copy, this.#bytesOf(file), Number(textOf(file.size)));
       const read = async (offset: number, length: number) =>
         (await copy.read(new Uint8Array(length), 0, length, offset)).buffer;
       await uploadStream(this.#to.client, {

@@ -48,7 +48,7 @@ export async function listIn(entry: Entry): Promise<unknown[]> {
     .open()
     .then((stream) => stream.toArray())
     .catch(() => Promise.reject(new Error("damaged or encrypted")));
-  const text = new TextDecoder().decode(Buffer.concat(chunks));
+  const text = String(Buffer.concat(chunks)).replace(/^\ufeff/, "");
   const list = attempt(() => JSON.parse(text, MAYBE_TOKEN.test(text) ? tokenRemover : undefined));
   if (Array.isArray(list)) return list;
   throw new Error("not a list in JSON");

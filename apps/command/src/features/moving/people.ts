@@ -57,7 +57,10 @@ export class People {
   async addUnlisted(id: string, record: Fields = {}): Promise<Person> {
     const profile = fieldsOf(record.user_profile ?? record.bot_profile);
     const bot = id === SLACKBOT || Boolean(record.bot_id) || record.subtype === "bot_message";
-    const name = id === SLACKBOT ? "Slackbot" : shortText(profile.name || record.username || id);
+    const name =
+      id === SLACKBOT
+        ? "Slackbot"
+        : shortText(profile.name || record.username || (bot ? "bot" : id));
     const displayName = shortText(profile.real_name) || name;
     const standing = { bot, guest: !bot, admin: false, deactivated: true };
     if (this.#byId.has(id)) return this.#byId.get(id) as Person;

@@ -1,9 +1,11 @@
 // Slack's `ts`: seconds with six decimals, which name a message within its room.
 
 const TS = /^(\d{1,10})(?:\.(\d{1,9}))?$/;
+const USUAL = /^\d{10}\.\d{6}$/;
 
 /** Keys sort as their times do. Empty if it is no `ts`. */
 export function keyOfTs(ts: unknown): string {
+  if (typeof ts === "string" && USUAL.test(ts)) return ts;
   if (typeof ts !== "string" && typeof ts !== "number") return "";
   const [, seconds, fraction = ""] = TS.exec(String(ts)) ?? [];
   return seconds === undefined ? "" : `${seconds.padStart(10, "0")}.${fraction.padEnd(6, "0")}`;

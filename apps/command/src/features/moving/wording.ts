@@ -18,6 +18,8 @@ const RICH =
   /^(rich_text(_section|_list|_quote|_preformatted)?|text|link|emoji|user|channel|broadcast|color|date)$/;
 const CODE = /```[\s\S]*?```|`[^`\n]+`/g;
 const LINK = /<((?:https?|mailto):[^<>|]*)(?:\|([^<>]*))?>/g;
+/** Links that Parley doesn't follow, such as `tel:`. */
+const OTHER_LINK = /<(?!https?:|mailto:)([a-z]{2,16}:[^\s<>|]+)(?:\|([^<>]*))?>/g;
 
 export interface Wording {
   readonly body: string;
@@ -47,7 +49,7 @@ export function wordingOf(record: Fields, notes: CardPart[], names: Names): Word
   let parts = isTyped && text !== "" && !blocks.every(isKnown) ? [] : partsOfBlocks(draft, blocks);
   if (parts.length === 0 || (draft.isCut && isTyped && text !== "")) {
     draft = new Draft(names, false);
-    parts = partsOfMrkdwn(draft, unlinkedInCode(draft.text(text)));
+    parts = partsOfMrkdwn(draft, unlinked(draft.text(text)));
   }
   const attached = cleanAttachments(record.attachments).flatMap((one) =>
     sectionsOfAttachment(draft, one),
@@ -72,8 +74,9 @@ export function wordingOf(record: Fields, notes: CardPart[], names: Names): Word
 }
 
 /** Slack brackets addresses even in code. */
-function unlinkedInCode(text: string): string {
-  return text.replace(CODE, (code) => code.replace(LINK, (_, url, label) => label ?? url));
+function unlinked(text: string): string {
+  const words = (_: string, url: string, label = url) => label;
+  return text.replace(OTHER_LINK, words).replace(CODE, (code) => code.replace(LINK, words));
 }
 
 /** Parley's own export has the exact words. Only the ids in them change. */
