@@ -331,6 +331,22 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     await asRoot("setAccountActive", { username: "ann", active: false });
     await ann("finishSignOn", { secret: SECRET, url: "{}" });
   },
+  async "an import names what is not there, or is not the owner's"() {
+    const { asRoot, root, ann } = await smallWorld();
+    const room = { key: "r", visibility: 1 } as const;
+    await ann("importRoom", room);
+    await ann("importPerson", { key: "p" });
+    await ann("beginExport", { everything: true });
+    await root("importPerson", { key: "p", accountId: UNKNOWN });
+    await root("importRoom", { key: "d", visibility: 3, accountIds: [UNKNOWN] });
+    const { accountId } = await asRoot("importPerson", { key: "p" });
+    await withLimitsReached(() =>
+      root("importRoom", { key: "d", visibility: 3, accountIds: [accountId] }),
+    );
+    await asRoot("deleteRoom", await asRoot("importRoom", room));
+    await root("importRoom", room);
+  },
+
   async "push is turned off, and an upload has expired"() {
     const { root } = await smallWorld();
     const keys = { p256dh: new Uint8Array(65), auth: new Uint8Array(16) };
