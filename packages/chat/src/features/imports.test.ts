@@ -1,3 +1,4 @@
+import { DatabaseSync } from "node:sqlite";
 import {
   ImportedMessage,
   LEVELS,
@@ -9,6 +10,7 @@ import {
 } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { team } from "../../test/support/team.ts";
+import { openSchema } from "../machine/schema.ts";
 
 /** Ann imports into her conversation with Bob. */
 async function importing() {
@@ -105,4 +107,12 @@ test("an export shows its revision, but not what was deleted since", async () =>
   await ann.say(roomId, "purges");
   expect(await second()).toMatchObject([{ body: "edited", reactions: [] }, { body: "" }]);
   expect(await (await begin(cy))()).toEqual([]);
+});
+
+test("the file of an earlier release gets the index of imported messages", () => {
+  using db = new DatabaseSync(":memory:");
+  openSchema(db);
+  db.exec("DROP INDEX messages_imported");
+  openSchema(db);
+  expect(db.prepare("PRAGMA index_info(messages_imported)").all()).toHaveLength(2);
 });

@@ -35,13 +35,14 @@ export function openSchema(database: ChatDatabase): void {
   const missing = [META, ...REPLICATED_TABLES].flatMap((table) => {
     if (!names.has(table.name))
       return isNew || table.tag > ORIGINAL_TAG_MAX ? table.createSql() : [];
-    if (table.defaults.length === 0) return [];
+    if (table.defaults.length === 0) return table.indexSql(names);
     const has = db.all(scalar<unknown>("SELECT name FROM pragma_table_info(?)"), table.name);
     const firstAdded = table.columns.length - table.defaults.length;
     return table
       .definitions()
       .filter((_, at) => at >= firstAdded && !has.includes(table.columns[at]))
-      .map((column) => `ALTER TABLE ${table.name} ADD COLUMN ${column}`);
+      .map((column) => `ALTER TABLE ${table.name} ADD COLUMN ${column}`)
+      .concat(table.indexSql(names));
   });
   if (isNew) missing.push(STATE_HASHES);
   for (const [name, columns] of Object.entries(SEARCH_TABLES)) {

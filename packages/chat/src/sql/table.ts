@@ -128,16 +128,24 @@ export class Table<Row> {
   }
 
   createSql(): string {
-    const { keyLength, unique = {}, indexes = {} } = this.#declaration;
+    const { keyLength } = this.#declaration;
     const lines = this.definitions();
     if (keyLength) lines.push(`PRIMARY KEY (${this.#key.join(", ")})`);
     const options = keyLength ? "STRICT, WITHOUT ROWID" : "STRICT";
     return [
       `CREATE TABLE ${this.name} (\n  ${lines.join(",\n  ")}\n) ${options}`,
-      ...Object.entries({ ...unique, ...indexes }).map(
+      ...this.indexSql(new Set()),
+    ].join(";");
+  }
+
+  /** Creates the indexes whose names are not among the existing ones. */
+  indexSql(existing: ReadonlySet<string>): string[] {
+    const { unique = {}, indexes = {} } = this.#declaration;
+    return Object.entries({ ...unique, ...indexes })
+      .filter(([name]) => !existing.has(name))
+      .map(
         ([name, on]) =>
           `CREATE ${name in unique ? "UNIQUE " : ""}INDEX ${name} ON ${this.name} ${on}`,
-      ),
-    ].join(";");
+      );
   }
 }

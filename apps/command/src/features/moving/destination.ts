@@ -5,6 +5,7 @@ import {
   ImportQuery,
   LIMITS,
   messageOf,
+  ParleyError,
   type RequestOf,
   type ResponseOf,
 } from "@parley/protocol";
@@ -12,6 +13,8 @@ import { textOf } from "@parley/server/slack/values";
 
 /** Enough for a change of leader. */
 const PATIENCE = { deadlineMs: 60_000 };
+/** The SDK waits for room on a full disk, and the owner should hear of that sooner. */
+const FIRST_PATIENCE = { deadlineMs: 15_000 };
 /** Requests for people or rooms that share a sync. */
 export const AT_ONCE = 32;
 
@@ -31,7 +34,11 @@ export class Destination {
     name: Name,
     request: Partial<RequestOf<Name>>,
   ): Promise<ResponseOf<Name> | undefined> {
-    return this.isDry ? undefined : await this.client.call(name, request, PATIENCE);
+    if (this.isDry) return undefined;
+    return await this.client.call(name, request, FIRST_PATIENCE).catch((cause) => {
+      if (ParleyError.from(cause).reason === "DISK_FULL") throw cause;
+      return this.client.call(name, request, PATIENCE);
+    });
   }
 
   async find(all: readonly Partial<ImportQuery>[]): Promise<ImportMatch[]> {
