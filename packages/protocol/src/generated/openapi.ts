@@ -1833,7 +1833,7 @@ export const OPENAPI: object = {
     "tags": [
      "Chat"
     ],
-    "description": "Creates a room without members. If a public room has its name, that one is used while it has no messages and no guests. Otherwise the name gets a number. Its own errors: PERMISSION_DENIED, ACCOUNT_NOT_FOUND, ROOM_NOT_FOUND.",
+    "description": "Creates a room without members. If a public room has its name, that one is used while it has no messages and no guests. Otherwise the name gets a number. Its own errors: PERMISSION_DENIED, ACCOUNT_NOT_FOUND, ROOM_NOT_FOUND, LIMIT_REACHED.",
     "requestBody": {
      "content": {
       "application/json": {
