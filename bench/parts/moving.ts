@@ -1,4 +1,4 @@
-// `parley import slack` and `parley export` at two sizes, beside sends to a cluster of the same kind.
+// `parley import slack` and `parley export` at two sizes, beside ordinary sends.
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -20,6 +20,7 @@ export async function moving(options: Options): Promise<Report> {
   const count = Math.min(options.messages, MESSAGES_MAX);
   const small = await move(options, count / 10);
   const before = await sendsPerSecond(options);
+  console.error(`sends: ${whole(before)} a second`);
   const large = await move(options, count);
   const sends = (before + (await sendsPerSecond(options))) / 2;
   const rows = (["import", "export"] as const).map((name) => {

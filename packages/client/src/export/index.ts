@@ -73,7 +73,7 @@ export class ChatExport {
     }
   }
 
-  /** Servers keep earlier forms only of messages. If anything else changes early, it begins anew. */
+  /** Servers keep only messages as they were. If people or rooms change early, it begins anew. */
   async #begin(): Promise<Outline> {
     const { everything = false } = this.#options;
     for (let attempt = 1; attempt <= BEGINNINGS_MAX; attempt += 1) {

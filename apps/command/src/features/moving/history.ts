@@ -30,7 +30,7 @@ const {
 const NO_CARD = new Uint8Array(0);
 const NO_FILES: Brought = { clientFileIds: [], notes: [], isWaiting: false };
 const EMPTY = "_(empty message)_";
-/** Messages that are remembered at least. The servers know the others, but they can't be counted. */
+/** A repeat that comes later than so many messages is counted twice, though stored once. */
 const RECENT_MIN = 16_384;
 
 interface Parts {
