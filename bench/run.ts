@@ -14,6 +14,7 @@ import { growth } from "./parts/growth.ts";
 import { hostile } from "./parts/hostile.ts";
 import { idle } from "./parts/idle.ts";
 import { large } from "./parts/large.ts";
+import { moving } from "./parts/moving.ts";
 import { overload } from "./parts/overload.ts";
 import type { Part, Report } from "./parts/part.ts";
 import { sends } from "./parts/sends.ts";
@@ -37,6 +38,7 @@ const PARTS: Record<string, Part> = {
   fanout,
   webhooks,
   files,
+  moving,
   large,
   sessions,
 };

@@ -13,6 +13,8 @@ export const COVERAGE = [
   "codes-spent",
   "messages-expired",
   "admin-acts",
+  "messages-imported",
+  "messages-exported",
   "logins",
   "logins-refused",
   "malformed-frames-sent",

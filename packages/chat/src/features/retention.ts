@@ -19,6 +19,7 @@ import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { changed } from "./audit.ts";
 import { firstSince } from "./dates.ts";
 import { eraseMessages } from "./editing.ts";
+import { stretchesOf } from "./import-store.ts";
 import {
   CLOCK_SETS,
   isExpired,
@@ -114,7 +115,7 @@ const previewRetention = read("previewRetention", {
       const own = ruleOf(room.id);
       const keepMs = keepMsOf(own, ruleOf(0));
       if (keepMs === 0) continue;
-      const lastSeq = firstSince(context, room, own.expiredSeq, time.dateMs - keepMs + 1) - 1;
+      const lastSeq = lastOld(context, room, own.expiredSeq, time.dateMs - keepMs);
       sum.messages +=
         lastSeq - own.expiredSeq - db.number(DELETED, room.id, own.expiredSeq, lastSeq);
       sum.fileBytes += db.number(FILE_BYTES, room.id, lastSeq);
@@ -122,6 +123,15 @@ const previewRetention = read("previewRetention", {
     return sum;
   },
 });
+
+/** The last message before the first that was sent after `untilMs`. */
+function lastOld(rows: Rows, room: RoomRow, floor: number, untilMs: number): number {
+  for (const [from, end] of stretchesOf(rows, room, floor)) {
+    const kept = firstSince(rows, { ...room, lastSeq: end - 1 }, from - 1, untilMs + 1);
+    if (kept < end) return kept - 1;
+  }
+  return room.lastSeq;
+}
 
 function roomsOf(
   { db }: Rows,

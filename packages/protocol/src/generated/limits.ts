@@ -59,7 +59,15 @@ export const LIMITS = {
   groupsPerAccountMax: 500,
   /** The team's own emoji. */
   customEmojiMax: 2000,
-  /** A file. */
+  /** How long an export may take. */
+  exportTtlMs: 86400000,
+  /** A file in the cluster. */
+  clusterFileBytesMax: 104857600,
+  /** A file in a bucket. */
+  bucketFileBytesMax: 5368709120,
+  /** The data of one UploadPiece, for a file in a bucket. */
+  filePieceBytesMax: 524288,
+  /** A file that is sent with Upload. */
   fileBytesMax: 8388608,
   /** The data of one Upload. */
   fileChunkBytesMax: 65536,
@@ -71,7 +79,11 @@ export const LIMITS = {
   fileNameBytesMax: 255,
   /** The files of one message. */
   filesPerMessageMax: 8,
-  /** The files of one account. Each counts as at least one chunk, so this also bounds their number. */
+  /** The files of one account, until an admin sets a quota. Each counts as at least one chunk. */
+  accountQuotaBytesDefault: 2147483648,
+  /** The same, once a bucket is in use. */
+  accountQuotaBytesWithBucket: 53687091200,
+  /** The same, until all servers run 0.3.0. */
   fileBytesPerAccountMax: 268435456,
   /** All files together, until the instance owner sets a quota. */
   fileQuotaBytesDefault: 8589934592,
@@ -85,6 +97,10 @@ export const LIMITS = {
   unsentFilesPerAccountMax: 20,
   /** How long such a file is kept. */
   unsentFileTtlMs: 86400000,
+  /** The messages of one ImportMessages. */
+  importMessagesMax: 2000,
+  /** The queries of one FindImported, and the members of one ImportMembers. */
+  importItemsMax: 200,
   /** The unspent invites of one account. */
   invitesPerAccountMax: 50,
   /** The unspent invites to one room. */

@@ -12,6 +12,7 @@ import { APP_AT_LEAST_ONCE, AppEvents } from "../checkers/app-events.ts";
 import { Company } from "../checkers/company.ts";
 import { AT_LEAST_ONCE } from "../checkers/deliveries.ts";
 import { Expiry } from "../checkers/expiry.ts";
+import { Imports } from "../checkers/imports.ts";
 import { LATER_ONCE, Later } from "../checkers/later.ts";
 import { Pushes } from "../checkers/pushes.ts";
 import { ONCE_A_PERIOD } from "../checkers/schedule.ts";
@@ -20,6 +21,7 @@ import type { Report } from "../observer.ts";
 import { actAsArchivist } from "../workload/archivist.ts";
 import { BotKeeper } from "../workload/bot-keeper.ts";
 import { actAsDeputy } from "../workload/deputy.ts";
+import { moveIn } from "../workload/mover.ts";
 import { Planner } from "../workload/planner.ts";
 import { Sleepers } from "../workload/sleepers.ts";
 import type { Visitor } from "../workload/visitor.ts";
@@ -76,6 +78,7 @@ export class Jobs {
   readonly #receivers: Receivers;
   readonly #relay: Relay;
   readonly #chore: Chore;
+  readonly #imports: Imports;
   readonly #appEvents: AppEvents;
   readonly #app: App;
   #calmSinceUs = 0;
@@ -89,17 +92,19 @@ export class Jobs {
     this.#chore = new Chore(random.branch("chore"), report, coverage);
     this.#later = new Later(report, coverage);
     this.#expiry = new Expiry(report, coverage);
+    this.#imports = new Imports(report, coverage);
     this.#appEvents = new AppEvents(report, coverage);
     this.#app = new App(random.branch("app"), this.#appEvents);
     this.bucket = new Bucket(random.branch("bucket"), report, coverage);
-    audience.add(this.bucket);
     audience.add(
+      this.bucket,
       this.#pushes,
       this.#relay,
       this.#later,
       this.#appEvents,
       this.#expiry,
       new Company(report, coverage),
+      this.#imports,
     );
   }
 
@@ -155,6 +160,9 @@ export class Jobs {
     const archivist = { ...deputy, random: random.branch("archivist") };
     visitor.process.deliver(() => void actAsArchivist(archivist));
     visitor.process.deliver(() => void actAsDeputy({ ...deputy, dateMs: () => this.#dateMs() }));
+    const onExported = this.#imports.onExported.bind(this.#imports);
+    const mover = { ...deputy, random: random.branch("mover"), onExported };
+    visitor.process.deliver(() => void moveIn(mover));
   }
 
   /** Nobody causes new tasks, but the receivers are still unwell. */

@@ -35,7 +35,24 @@ import {
 import { ConfirmDeviceRequest, SignInDeviceCommand } from "./devices.ts";
 import { OpenDirectCommand, OpenGroupCommand } from "./direct.ts";
 import { AddEmojiCommand, RemoveEmojiRequest } from "./emoji.ts";
-import { SetFileQuotaCommand, UploadCommand } from "./files.ts";
+import { BeginExportCommand, EndExportCommand } from "./exports.ts";
+import {
+  BeginUploadCommand,
+  CancelUploadCommand,
+  MoveFileCommand,
+  SetAccountFileQuotaCommand,
+  SetFileQuotaCommand,
+  SweepFilesCommand,
+  UploadCommand,
+  UploadPieceCommand,
+} from "./files.ts";
+import {
+  ImportMembersCommand,
+  ImportMessageCommand,
+  ImportPersonCommand,
+  ImportRoomCommand,
+  MarkImportReadCommand,
+} from "./imports.ts";
 import { CreateInviteCommand, RevokeInviteCommand } from "./invites.ts";
 import { AdvanceJobCursorCommand } from "./job_cursors.ts";
 import {
@@ -234,6 +251,19 @@ export interface Command {
     | { $case: "removeEmoji"; value: RemoveEmojiRequest }
     | { $case: "setRetention"; value: SetRetentionRequest }
     | { $case: "expireMessages"; value: ExpireMessagesCommand }
+    | { $case: "beginExport"; value: BeginExportCommand }
+    | { $case: "endExport"; value: EndExportCommand }
+    | { $case: "beginUpload"; value: BeginUploadCommand }
+    | { $case: "uploadPiece"; value: UploadPieceCommand }
+    | { $case: "cancelUpload"; value: CancelUploadCommand }
+    | { $case: "setAccountFileQuota"; value: SetAccountFileQuotaCommand }
+    | { $case: "importPerson"; value: ImportPersonCommand }
+    | { $case: "importRoom"; value: ImportRoomCommand }
+    | { $case: "importMembers"; value: ImportMembersCommand }
+    | { $case: "moveFile"; value: MoveFileCommand }
+    | { $case: "sweepFiles"; value: SweepFilesCommand }
+    | { $case: "importMessage"; value: ImportMessageCommand }
+    | { $case: "markImportRead"; value: MarkImportReadCommand }
     | undefined;
 }
 
@@ -594,6 +624,45 @@ export const Command: MessageFns<Command> = {
         break;
       case "expireMessages":
         ExpireMessagesCommand.encode(message.op.value, writer.uint32(1370).fork()).join();
+        break;
+      case "beginExport":
+        BeginExportCommand.encode(message.op.value, writer.uint32(1378).fork()).join();
+        break;
+      case "endExport":
+        EndExportCommand.encode(message.op.value, writer.uint32(1386).fork()).join();
+        break;
+      case "beginUpload":
+        BeginUploadCommand.encode(message.op.value, writer.uint32(1418).fork()).join();
+        break;
+      case "uploadPiece":
+        UploadPieceCommand.encode(message.op.value, writer.uint32(1426).fork()).join();
+        break;
+      case "cancelUpload":
+        CancelUploadCommand.encode(message.op.value, writer.uint32(1434).fork()).join();
+        break;
+      case "setAccountFileQuota":
+        SetAccountFileQuotaCommand.encode(message.op.value, writer.uint32(1458).fork()).join();
+        break;
+      case "importPerson":
+        ImportPersonCommand.encode(message.op.value, writer.uint32(1474).fork()).join();
+        break;
+      case "importRoom":
+        ImportRoomCommand.encode(message.op.value, writer.uint32(1482).fork()).join();
+        break;
+      case "importMembers":
+        ImportMembersCommand.encode(message.op.value, writer.uint32(1490).fork()).join();
+        break;
+      case "moveFile":
+        MoveFileCommand.encode(message.op.value, writer.uint32(1506).fork()).join();
+        break;
+      case "sweepFiles":
+        SweepFilesCommand.encode(message.op.value, writer.uint32(1514).fork()).join();
+        break;
+      case "importMessage":
+        ImportMessageCommand.encode(message.op.value, writer.uint32(1522).fork()).join();
+        break;
+      case "markImportRead":
+        MarkImportReadCommand.encode(message.op.value, writer.uint32(1530).fork()).join();
         break;
     }
     return writer;
@@ -1579,6 +1648,113 @@ export const Command: MessageFns<Command> = {
             }
 
             message.op = { $case: "expireMessages", value: ExpireMessagesCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 172: {
+            if (tag !== 1378) {
+              break;
+            }
+
+            message.op = { $case: "beginExport", value: BeginExportCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 173: {
+            if (tag !== 1386) {
+              break;
+            }
+
+            message.op = { $case: "endExport", value: EndExportCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 177: {
+            if (tag !== 1418) {
+              break;
+            }
+
+            message.op = { $case: "beginUpload", value: BeginUploadCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 178: {
+            if (tag !== 1426) {
+              break;
+            }
+
+            message.op = { $case: "uploadPiece", value: UploadPieceCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 179: {
+            if (tag !== 1434) {
+              break;
+            }
+
+            message.op = { $case: "cancelUpload", value: CancelUploadCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 182: {
+            if (tag !== 1458) {
+              break;
+            }
+
+            message.op = {
+              $case: "setAccountFileQuota",
+              value: SetAccountFileQuotaCommand.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 184: {
+            if (tag !== 1474) {
+              break;
+            }
+
+            message.op = { $case: "importPerson", value: ImportPersonCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 185: {
+            if (tag !== 1482) {
+              break;
+            }
+
+            message.op = { $case: "importRoom", value: ImportRoomCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 186: {
+            if (tag !== 1490) {
+              break;
+            }
+
+            message.op = { $case: "importMembers", value: ImportMembersCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 188: {
+            if (tag !== 1506) {
+              break;
+            }
+
+            message.op = { $case: "moveFile", value: MoveFileCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 189: {
+            if (tag !== 1514) {
+              break;
+            }
+
+            message.op = { $case: "sweepFiles", value: SweepFilesCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 190: {
+            if (tag !== 1522) {
+              break;
+            }
+
+            message.op = { $case: "importMessage", value: ImportMessageCommand.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 191: {
+            if (tag !== 1530) {
+              break;
+            }
+
+            message.op = { $case: "markImportRead", value: MarkImportReadCommand.decode(reader, reader.uint32()) };
             continue;
           }
         }

@@ -97,13 +97,49 @@ import {
 } from "./emoji.ts";
 import { Error } from "./errors.ts";
 import {
+  BeginExportRequest,
+  BeginExportResponse,
+  EndExportRequest,
+  EndExportResponse,
+  ExportMessagesRequest,
+  ExportMessagesResponse,
+  ExportPeopleRequest,
+  ExportPeopleResponse,
+  ExportRoomsRequest,
+  ExportRoomsResponse,
+} from "./exports.ts";
+import {
+  BeginUploadRequest,
+  BeginUploadResponse,
+  CancelUploadRequest,
+  CancelUploadResponse,
   DownloadRequest,
   DownloadResponse,
+  GetFileLinkRequest,
+  GetFileLinkResponse,
+  ListFilesRequest,
+  ListFilesResponse,
+  SetAccountFileQuotaRequest,
+  SetAccountFileQuotaResponse,
   SetFileQuotaRequest,
   SetFileQuotaResponse,
+  UploadPieceRequest,
+  UploadPieceResponse,
   UploadRequest,
   UploadResponse,
 } from "./files.ts";
+import {
+  FindImportedRequest,
+  FindImportedResponse,
+  ImportMembersRequest,
+  ImportMembersResponse,
+  ImportMessagesRequest,
+  ImportMessagesResponse,
+  ImportPersonRequest,
+  ImportPersonResponse,
+  ImportRoomRequest,
+  ImportRoomResponse,
+} from "./imports.ts";
 import {
   CreateInviteRequest,
   CreateInviteResponse,
@@ -547,6 +583,22 @@ export interface Request {
     | { $case: "setRetention"; value: SetRetentionRequest }
     | { $case: "getRetention"; value: GetRetentionRequest }
     | { $case: "previewRetention"; value: PreviewRetentionRequest }
+    | { $case: "beginExport"; value: BeginExportRequest }
+    | { $case: "endExport"; value: EndExportRequest }
+    | { $case: "exportPeople"; value: ExportPeopleRequest }
+    | { $case: "exportRooms"; value: ExportRoomsRequest }
+    | { $case: "exportMessages"; value: ExportMessagesRequest }
+    | { $case: "beginUpload"; value: BeginUploadRequest }
+    | { $case: "uploadPiece"; value: UploadPieceRequest }
+    | { $case: "cancelUpload"; value: CancelUploadRequest }
+    | { $case: "getFileLink"; value: GetFileLinkRequest }
+    | { $case: "listFiles"; value: ListFilesRequest }
+    | { $case: "setAccountFileQuota"; value: SetAccountFileQuotaRequest }
+    | { $case: "findImported"; value: FindImportedRequest }
+    | { $case: "importPerson"; value: ImportPersonRequest }
+    | { $case: "importRoom"; value: ImportRoomRequest }
+    | { $case: "importMembers"; value: ImportMembersRequest }
+    | { $case: "importMessages"; value: ImportMessagesRequest }
     | undefined;
 }
 
@@ -694,6 +746,22 @@ export interface Reply {
     | { $case: "setRetention"; value: SetRetentionResponse }
     | { $case: "getRetention"; value: GetRetentionResponse }
     | { $case: "previewRetention"; value: PreviewRetentionResponse }
+    | { $case: "beginExport"; value: BeginExportResponse }
+    | { $case: "endExport"; value: EndExportResponse }
+    | { $case: "exportPeople"; value: ExportPeopleResponse }
+    | { $case: "exportRooms"; value: ExportRoomsResponse }
+    | { $case: "exportMessages"; value: ExportMessagesResponse }
+    | { $case: "beginUpload"; value: BeginUploadResponse }
+    | { $case: "uploadPiece"; value: UploadPieceResponse }
+    | { $case: "cancelUpload"; value: CancelUploadResponse }
+    | { $case: "getFileLink"; value: GetFileLinkResponse }
+    | { $case: "listFiles"; value: ListFilesResponse }
+    | { $case: "setAccountFileQuota"; value: SetAccountFileQuotaResponse }
+    | { $case: "findImported"; value: FindImportedResponse }
+    | { $case: "importPerson"; value: ImportPersonResponse }
+    | { $case: "importRoom"; value: ImportRoomResponse }
+    | { $case: "importMembers"; value: ImportMembersResponse }
+    | { $case: "importMessages"; value: ImportMessagesResponse }
     | undefined;
 }
 
@@ -1814,6 +1882,54 @@ export const Request: MessageFns<Request> = {
         break;
       case "previewRetention":
         PreviewRetentionRequest.encode(message.op.value, writer.uint32(1362).fork()).join();
+        break;
+      case "beginExport":
+        BeginExportRequest.encode(message.op.value, writer.uint32(1378).fork()).join();
+        break;
+      case "endExport":
+        EndExportRequest.encode(message.op.value, writer.uint32(1386).fork()).join();
+        break;
+      case "exportPeople":
+        ExportPeopleRequest.encode(message.op.value, writer.uint32(1394).fork()).join();
+        break;
+      case "exportRooms":
+        ExportRoomsRequest.encode(message.op.value, writer.uint32(1402).fork()).join();
+        break;
+      case "exportMessages":
+        ExportMessagesRequest.encode(message.op.value, writer.uint32(1410).fork()).join();
+        break;
+      case "beginUpload":
+        BeginUploadRequest.encode(message.op.value, writer.uint32(1418).fork()).join();
+        break;
+      case "uploadPiece":
+        UploadPieceRequest.encode(message.op.value, writer.uint32(1426).fork()).join();
+        break;
+      case "cancelUpload":
+        CancelUploadRequest.encode(message.op.value, writer.uint32(1434).fork()).join();
+        break;
+      case "getFileLink":
+        GetFileLinkRequest.encode(message.op.value, writer.uint32(1442).fork()).join();
+        break;
+      case "listFiles":
+        ListFilesRequest.encode(message.op.value, writer.uint32(1450).fork()).join();
+        break;
+      case "setAccountFileQuota":
+        SetAccountFileQuotaRequest.encode(message.op.value, writer.uint32(1458).fork()).join();
+        break;
+      case "findImported":
+        FindImportedRequest.encode(message.op.value, writer.uint32(1466).fork()).join();
+        break;
+      case "importPerson":
+        ImportPersonRequest.encode(message.op.value, writer.uint32(1474).fork()).join();
+        break;
+      case "importRoom":
+        ImportRoomRequest.encode(message.op.value, writer.uint32(1482).fork()).join();
+        break;
+      case "importMembers":
+        ImportMembersRequest.encode(message.op.value, writer.uint32(1490).fork()).join();
+        break;
+      case "importMessages":
+        ImportMessagesRequest.encode(message.op.value, writer.uint32(1498).fork()).join();
         break;
     }
     return writer;
@@ -2982,6 +3098,137 @@ export const Request: MessageFns<Request> = {
             message.op = { $case: "previewRetention", value: PreviewRetentionRequest.decode(reader, reader.uint32()) };
             continue;
           }
+          case 172: {
+            if (tag !== 1378) {
+              break;
+            }
+
+            message.op = { $case: "beginExport", value: BeginExportRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 173: {
+            if (tag !== 1386) {
+              break;
+            }
+
+            message.op = { $case: "endExport", value: EndExportRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 174: {
+            if (tag !== 1394) {
+              break;
+            }
+
+            message.op = { $case: "exportPeople", value: ExportPeopleRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 175: {
+            if (tag !== 1402) {
+              break;
+            }
+
+            message.op = { $case: "exportRooms", value: ExportRoomsRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 176: {
+            if (tag !== 1410) {
+              break;
+            }
+
+            message.op = { $case: "exportMessages", value: ExportMessagesRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 177: {
+            if (tag !== 1418) {
+              break;
+            }
+
+            message.op = { $case: "beginUpload", value: BeginUploadRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 178: {
+            if (tag !== 1426) {
+              break;
+            }
+
+            message.op = { $case: "uploadPiece", value: UploadPieceRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 179: {
+            if (tag !== 1434) {
+              break;
+            }
+
+            message.op = { $case: "cancelUpload", value: CancelUploadRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 180: {
+            if (tag !== 1442) {
+              break;
+            }
+
+            message.op = { $case: "getFileLink", value: GetFileLinkRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 181: {
+            if (tag !== 1450) {
+              break;
+            }
+
+            message.op = { $case: "listFiles", value: ListFilesRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 182: {
+            if (tag !== 1458) {
+              break;
+            }
+
+            message.op = {
+              $case: "setAccountFileQuota",
+              value: SetAccountFileQuotaRequest.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 183: {
+            if (tag !== 1466) {
+              break;
+            }
+
+            message.op = { $case: "findImported", value: FindImportedRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 184: {
+            if (tag !== 1474) {
+              break;
+            }
+
+            message.op = { $case: "importPerson", value: ImportPersonRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 185: {
+            if (tag !== 1482) {
+              break;
+            }
+
+            message.op = { $case: "importRoom", value: ImportRoomRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 186: {
+            if (tag !== 1490) {
+              break;
+            }
+
+            message.op = { $case: "importMembers", value: ImportMembersRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 187: {
+            if (tag !== 1498) {
+              break;
+            }
+
+            message.op = { $case: "importMessages", value: ImportMessagesRequest.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3421,6 +3668,54 @@ export const Reply: MessageFns<Reply> = {
         break;
       case "previewRetention":
         PreviewRetentionResponse.encode(message.result.value, writer.uint32(1362).fork()).join();
+        break;
+      case "beginExport":
+        BeginExportResponse.encode(message.result.value, writer.uint32(1378).fork()).join();
+        break;
+      case "endExport":
+        EndExportResponse.encode(message.result.value, writer.uint32(1386).fork()).join();
+        break;
+      case "exportPeople":
+        ExportPeopleResponse.encode(message.result.value, writer.uint32(1394).fork()).join();
+        break;
+      case "exportRooms":
+        ExportRoomsResponse.encode(message.result.value, writer.uint32(1402).fork()).join();
+        break;
+      case "exportMessages":
+        ExportMessagesResponse.encode(message.result.value, writer.uint32(1410).fork()).join();
+        break;
+      case "beginUpload":
+        BeginUploadResponse.encode(message.result.value, writer.uint32(1418).fork()).join();
+        break;
+      case "uploadPiece":
+        UploadPieceResponse.encode(message.result.value, writer.uint32(1426).fork()).join();
+        break;
+      case "cancelUpload":
+        CancelUploadResponse.encode(message.result.value, writer.uint32(1434).fork()).join();
+        break;
+      case "getFileLink":
+        GetFileLinkResponse.encode(message.result.value, writer.uint32(1442).fork()).join();
+        break;
+      case "listFiles":
+        ListFilesResponse.encode(message.result.value, writer.uint32(1450).fork()).join();
+        break;
+      case "setAccountFileQuota":
+        SetAccountFileQuotaResponse.encode(message.result.value, writer.uint32(1458).fork()).join();
+        break;
+      case "findImported":
+        FindImportedResponse.encode(message.result.value, writer.uint32(1466).fork()).join();
+        break;
+      case "importPerson":
+        ImportPersonResponse.encode(message.result.value, writer.uint32(1474).fork()).join();
+        break;
+      case "importRoom":
+        ImportRoomResponse.encode(message.result.value, writer.uint32(1482).fork()).join();
+        break;
+      case "importMembers":
+        ImportMembersResponse.encode(message.result.value, writer.uint32(1490).fork()).join();
+        break;
+      case "importMessages":
+        ImportMessagesResponse.encode(message.result.value, writer.uint32(1498).fork()).join();
         break;
     }
     return writer;
@@ -4638,6 +4933,137 @@ export const Reply: MessageFns<Reply> = {
               $case: "previewRetention",
               value: PreviewRetentionResponse.decode(reader, reader.uint32()),
             };
+            continue;
+          }
+          case 172: {
+            if (tag !== 1378) {
+              break;
+            }
+
+            message.result = { $case: "beginExport", value: BeginExportResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 173: {
+            if (tag !== 1386) {
+              break;
+            }
+
+            message.result = { $case: "endExport", value: EndExportResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 174: {
+            if (tag !== 1394) {
+              break;
+            }
+
+            message.result = { $case: "exportPeople", value: ExportPeopleResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 175: {
+            if (tag !== 1402) {
+              break;
+            }
+
+            message.result = { $case: "exportRooms", value: ExportRoomsResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 176: {
+            if (tag !== 1410) {
+              break;
+            }
+
+            message.result = { $case: "exportMessages", value: ExportMessagesResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 177: {
+            if (tag !== 1418) {
+              break;
+            }
+
+            message.result = { $case: "beginUpload", value: BeginUploadResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 178: {
+            if (tag !== 1426) {
+              break;
+            }
+
+            message.result = { $case: "uploadPiece", value: UploadPieceResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 179: {
+            if (tag !== 1434) {
+              break;
+            }
+
+            message.result = { $case: "cancelUpload", value: CancelUploadResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 180: {
+            if (tag !== 1442) {
+              break;
+            }
+
+            message.result = { $case: "getFileLink", value: GetFileLinkResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 181: {
+            if (tag !== 1450) {
+              break;
+            }
+
+            message.result = { $case: "listFiles", value: ListFilesResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 182: {
+            if (tag !== 1458) {
+              break;
+            }
+
+            message.result = {
+              $case: "setAccountFileQuota",
+              value: SetAccountFileQuotaResponse.decode(reader, reader.uint32()),
+            };
+            continue;
+          }
+          case 183: {
+            if (tag !== 1466) {
+              break;
+            }
+
+            message.result = { $case: "findImported", value: FindImportedResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 184: {
+            if (tag !== 1474) {
+              break;
+            }
+
+            message.result = { $case: "importPerson", value: ImportPersonResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 185: {
+            if (tag !== 1482) {
+              break;
+            }
+
+            message.result = { $case: "importRoom", value: ImportRoomResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 186: {
+            if (tag !== 1490) {
+              break;
+            }
+
+            message.result = { $case: "importMembers", value: ImportMembersResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 187: {
+            if (tag !== 1498) {
+              break;
+            }
+
+            message.result = { $case: "importMessages", value: ImportMessagesResponse.decode(reader, reader.uint32()) };
             continue;
           }
         }
