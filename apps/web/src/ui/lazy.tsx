@@ -24,8 +24,8 @@ export function lazyPart<Props extends object>(
 }
 
 /** For a part in a folder `on-demand`, which few people ever open. Only they fetch it. */
-export function partOnDemand<Props extends object>(load: () => Promise<FC<Props>>) {
-  const Part = lazyPart(load);
+export function partOnDemand<Props extends object>(...parts: Parameters<typeof lazyPart<Props>>) {
+  const Part = lazyPart(...parts);
   loaders.pop();
   return Part;
 }

@@ -120,10 +120,11 @@ const exportMessages = read("exportMessages", {
       : unlessRefused(() => readableRoom(context, roomId, asker).floor);
     if (floor === undefined || context.room(roomId)?.deleted) return {};
     const messages: Message[] = [];
+    const isLate = cameLater(context, asker, roomId, exportId);
     let bytes = 0;
     for (const found of context.db.iterate(MESSAGES_AFTER, roomId, Math.max(after, floor))) {
       if (found.row.id > exportId) break;
-      const message = formAt(context, found.message, exportId);
+      const message = isLate ? found.message : formAt(context, found.message, exportId);
       for (const reaction of message.reactions) {
         if (reaction.count === reaction.accountIds.length) continue;
         reaction.accountIds = context.db.all(REACTED, message.id, reaction.emoji, exportId);
@@ -135,6 +136,16 @@ const exportMessages = read("exportMessages", {
     return { messages };
   },
 });
+
+/** Whoever got to see the room after the export began must not learn what was edited away. */
+function cameLater(rows: Rows, asker: AccountRow, roomId: number, exportId: number): boolean {
+  const { infoRevision = 0, historyOpenedRevision = 0 } = rows.room(roomId) ?? {};
+  const joinedRevision = rows.memberRow(roomId, asker.id)?.joinedRevision ?? asker.changedRevision;
+  return (
+    !isOfAll(rows, asker, exportId) &&
+    Math.max(infoRevision, historyOpenedRevision, joinedRevision) > exportId
+  );
+}
 
 /** Of the parts that can be large, roughly. */
 function bytesOf({ body, card, previews, attachments, reactions }: Message): number {

@@ -188,6 +188,7 @@ const importRoom = write("importRoom", {
     const room = knownId === 0 ? found(context, command) : state.liveRoom(knownId);
     if (!room) throw new ParleyError("ROOM_NOT_FOUND", "The room was deleted after an import.");
     ensure(isPublic(command) || !isPublic(room), "The room is private there, but public here.");
+    ensure(!isPublic(command) || isPublic(room), "The room is public there, but private here.");
     db.put(IMPORTED, { sourceKey: command.key, id: room.id });
     return { roomId: room.id };
   },
@@ -245,9 +246,11 @@ const importMembers = write("importMembers", {
       if (banned || !hasPlace(state, room, accountId)) return [];
       const member = enterRoom(context, room, accountId, role);
       const isHidden = hiddenUpToKey !== "" && !isPublic(room);
+      // Somebody may have closed the history here, since an earlier import.
+      const unsaidFloor = room.infoRevision > room.id ? member.hiddenUpToSeq : 0;
       const hiddenUpToSeq = isHidden
         ? (imported.find(room, hiddenUpToKey)?.seq ?? room.lastSeq)
-        : 0;
+        : unsaidFloor;
       state.saveMember(member, { hiddenUpToSeq });
       // The export doesn't say whether anybody trusted this owner with what came before.
       if (isHidden && isOwner(member)) state.saveRoom(room, { historySealed: true });

@@ -30,6 +30,7 @@ import { dateAtAge } from "../state/time.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, validatePassword, validateSecret } from "../text.ts";
 import { PROVISIONS } from "./identities.ts";
+import { wasImported } from "./import-store.ts";
 import { dropLinkMails, MAILBOXES, mailboxOf, saveEmail } from "./mail-store.ts";
 import { passOwnership } from "./membership.ts";
 import { checkPasswordUnchanged, closeSignIn, refuseOversizedPassword } from "./sign-ins.ts";
@@ -167,6 +168,7 @@ export function checkMayTake(
   const isClosed = (room?: RoomRow) => room && !isPublic(room) && !state.member(room.id, actor.id);
   const isSomebodys =
     isInUse(account) ||
+    wasImported(state, account.id) ||
     db.get(PROVISIONS.byKey, account.id) !== undefined ||
     [...state.roomIdsOf(account.id)].some((roomId) => isClosed(state.room(roomId)));
   if (isSomebodys) checkRank(actor, "owner", `${action} an account that is in use`);

@@ -52,6 +52,9 @@ test("what the preview counts goes, a few at a time, but not in a room on hold",
   expect((await bob.call("history", { roomId })).messages.map(({ seq }) => seq)).toEqual([
     118, 119, 120, 121,
   ]);
+  await world.clock.advance(700_000);
+  await expire(roomId);
+  expect((await bob.call("history", { roomId })).messages).toMatchObject([{ seq: 121, body: "" }]);
 });
 
 test.each([

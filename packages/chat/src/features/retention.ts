@@ -170,8 +170,10 @@ function emptyIn(
   countMax: number,
 ): number {
   const next = db.all(AFTER, roomId, emptySeq, Math.min(countMax, expiredSeq - emptySeq));
-  return leading(next, ({ thread }) => !thread || ThreadSummary.decode(thread).replyCount === 0)
-    .length;
+  return leading(
+    next,
+    ({ thread }) => !thread || ThreadSummary.decode(thread).lastReplySeq <= expiredSeq,
+  ).length;
 }
 
 /** Those with work among the next few. `lastId` is 0 after the last of all. */

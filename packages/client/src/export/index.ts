@@ -162,6 +162,7 @@ export class ChatExport {
         if (own > day || characters > DAY_CHARACTERS_MAX) {
           if (lines.length > 0) yield dayFile();
           [day, characters] = [Math.max(own, day + 1), 0];
+          stamps.beginFile(message.seq);
         }
         const line = JSON.stringify(records.message(message, stamps));
         lines.push(line);
@@ -188,7 +189,7 @@ export class ChatExport {
       yield* downloadStream(this.#client, file);
       this.counts.files += 1;
     } catch (cause) {
-      if (ParleyError.from(cause).reason !== "FILE_NOT_FOUND") throw cause;
+      if (!["FILE_NOT_FOUND", "CORRUPT"].includes(ParleyError.from(cause).reason)) throw cause;
       // That is also the answer once the export has ended, and then this throws.
       await this.#client.call("exportMessages", { exportId: this.counts.revision }, PATIENCE);
       this.counts.missingFiles += 1;

@@ -25,9 +25,15 @@ export class Stamps {
       this.#hiddenUs.set(this.#floors.pop() ?? 0, this.#highestWrittenUs);
     // A root that is hidden from the caller needs one too.
     if (threadRootSeq > 0) this.#us[threadRootSeq] ??= this.#next(sentAtMs);
-    const us = this.#next(sentAtMs);
+    // A reply follows its root, even if the clocks were set back between them.
+    const us = this.#next(Math.max(sentAtMs, Math.floor((this.#us[threadRootSeq] ?? 0) / 1_000)));
     this.#us[seq] = us;
     if (isWritten) this.#highestWrittenUs = Math.max(this.#highestWrittenUs, us);
+  }
+
+  /** An import takes the files in order, so only the stamps of this one can be the last. */
+  beginFile(seq: number): void {
+    this.#highestWrittenUs = this.#us[seq] ?? 0;
   }
 
   of(seq: number): string | undefined {

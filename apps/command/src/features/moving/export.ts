@@ -40,7 +40,7 @@ export async function exportChat({ file, all, files }: Flags, { client, print }:
     { file, ...counts },
     `${file}: ${countsLine(counts)}, as of revision ${counts.revision}.`,
     counts.missingFiles > 0 &&
-      `${counts.missingFiles} files were deleted meanwhile, and are cut short.`,
+      `${counts.missingFiles} files are damaged or were deleted meanwhile.`,
   );
 }
 

@@ -64,6 +64,12 @@ export class Files {
     this.#report = report;
   }
 
+  /** Frees those whose message was refused. Attached ones stay. */
+  async release(ids: readonly string[]): Promise<void> {
+    for (const clientFileId of this.#to.isDry ? [] : ids)
+      await this.#to.client.call("cancelUpload", { clientFileId });
+  }
+
   /** `message` is the same in every run, and `where` is for the report. */
   async bring(files: readonly Fields[], message: string, where: string): Promise<Brought> {
     const keyOf = (file: Fields, at: number) =>

@@ -101,7 +101,7 @@ export class History {
       sequels: moreWords.length + moreFiles.length,
     };
     await batches.add(whole, place.name);
-    if (first.isWaiting) await batches.flush();
+    if (first.isWaiting) await batches.flush().then(() => files.release(first.clientFileIds));
     for (const [at, part] of [...moreWords, ...moreFiles].entries()) {
       const isText = typeof part === "string";
       const sequel = `${key}+${at + 1}`;
@@ -118,7 +118,7 @@ export class History {
         },
         place.name,
       );
-      if (isWaiting) await batches.flush();
+      if (isWaiting) await batches.flush().then(() => files.release(clientFileIds));
     }
   }
 

@@ -1,6 +1,7 @@
 // `parley import slack`. It keeps nothing between runs: the servers know what they have.
 
 import { reasonOf } from "@parley/platform/errors";
+import { UsageError } from "@parley/platform/usage-error";
 import { ParleyError } from "@parley/protocol";
 import type { Connected } from "../../connect/connection.ts";
 import { openArchive } from "./archive.ts";
@@ -24,6 +25,10 @@ interface Flags extends MappingFlags, FileFlags {
 export async function importSlack(flags: Flags, { client, call, print }: Connected): Promise<void> {
   // Whoever may not import hears so at once.
   await call("findImported", {});
+  if ((await call("getRetention")).keepMs > 0)
+    throw new UsageError(
+      "Retention would delete old messages as they arrive. Run `parley retention --days 0`, and turn it on again afterwards.",
+    );
   const [to, report] = [new Destination(client, flags.dryRun), new Report()];
   const archive = await openArchive(flags.path, report);
   try {

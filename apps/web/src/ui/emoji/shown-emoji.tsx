@@ -1,8 +1,8 @@
 import type { ReactNode } from "react";
-import { lazyPart } from "../lazy.tsx";
+import { partOnDemand } from "../lazy.tsx";
 
-const CustomEmoji = lazyPart(
-  async () => (await import("./custom-emoji.tsx")).CustomEmoji,
+const CustomEmoji = partOnDemand(
+  async () => (await import("./on-demand/custom-emoji.tsx")).CustomEmoji,
   ({ code }) => code,
 );
 

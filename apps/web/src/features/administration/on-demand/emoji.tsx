@@ -3,7 +3,7 @@
 import { emojiNameOf, LIMITS } from "@parley/client/browser";
 import { logoOf } from "../../../core/sign-in/on-demand/logo-field.tsx";
 import { useChat } from "../../../ui/chat-context.ts";
-import { CustomEmoji, emojiUrls } from "../../../ui/emoji/custom-emoji.tsx";
+import { CustomEmoji, emojiUrls } from "../../../ui/emoji/on-demand/custom-emoji.tsx";
 import { Field } from "../../../ui/form.tsx";
 import { QuietButton } from "../../../ui/parts.tsx";
 import { SearchTable, type TabProps, useRows } from "./parts.tsx";

@@ -1,7 +1,7 @@
 // The pictures of the team's own emoji. Each is fetched when it is first shown.
 import { type ParleyClient, SINCE_0_3_0 } from "@parley/client/browser";
-import { useChat } from "../chat-context.ts";
-import { useLoaded } from "../hooks.ts";
+import { useChat } from "../../chat-context.ts";
+import { useLoaded } from "../../hooks.ts";
 
 /** Somebody may add it meanwhile. */
 const MISSING_MS = 30_000;
