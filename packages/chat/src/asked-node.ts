@@ -64,6 +64,8 @@ export interface AskedNode {
   randomBytes(count: number): Uint8Array;
   /** The cluster's time. */
   wallMs(): number;
+  /** Rests after the work, so that a series of it takes only this share of the time. */
+  unhurried<T>(work: Promise<T>, share: number): Promise<T>;
 }
 
 /** What passes between people and apps without being stored. */

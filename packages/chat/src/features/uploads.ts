@@ -35,6 +35,8 @@ const PACE = {
   bucket: { pieceBytesMax: LIMITS.filePieceBytesMax, piecesAtOnce: 8 },
 } as const;
 
+/** What an upload into the cluster gets while others write. */
+const SHARE_OF_TIME = 1 / 4;
 const DISK_CHECK_BYTES = 2 ** 20;
 
 const homeOf = (folder: string): Home => (folder === "" ? "cluster" : "bucket");
@@ -145,7 +147,9 @@ function takePiece(node: AskedNode, request: UploadPieceRequest, caller: Caller,
     else await storePiece(node, { folder, fileId, at: offset, sha256: content.pieceSha256 }, data);
     await ahead?.settled;
     // Also if the caller has left: what is in the bucket should count.
-    return (await node.submit(command, { ...caller, signal: undefined })).response;
+    const submitted = node.submit(command, { ...caller, signal: undefined });
+    const givesWay = folder === "" && othersWrite(node);
+    return (await (givesWay ? node.unhurried(submitted, SHARE_OF_TIME) : submitted)).response;
   }
 
   const hashed = hash();
@@ -166,6 +170,16 @@ function takePiece(node: AskedNode, request: UploadPieceRequest, caller: Caller,
   };
   newest.set(key, own);
   return answer;
+}
+
+const lastChunkAt = onePer((_node: AskedNode) => ({ revision: 0 }));
+
+/** Whether the log has grown by more than this node's last chunk. Ask once for each. */
+function othersWrite(node: AskedNode): boolean {
+  const [last, revision] = [lastChunkAt(node), node.accessCache.appliedIndex];
+  const count = revision - last.revision;
+  last.revision = revision;
+  return count > 1;
 }
 
 /** Files give way before a full disk stops messages. Each chunk is in the log and in the chat. */

@@ -49,6 +49,8 @@ import type { Replica } from "./replica.ts";
 import { Seals } from "./seals.ts";
 import type { Answer, Writes } from "./writes.ts";
 
+const REST_MS_MAX = 100;
+
 interface Parts {
   readonly replica: Progress &
     Pick<Replica, "accessCache" | "isOnline" | "staleMs" | "status" | "view">;
@@ -238,6 +240,15 @@ export class Dispatcher implements AskedNode {
 
   randomBytes(count: number): Uint8Array {
     return this.#parts.random.bytes(count);
+  }
+
+  async unhurried<T>(work: Promise<T>, share: number): Promise<T> {
+    const { clock } = this.#parts;
+    const startMs = clock.monotonicMs();
+    const result = await work;
+    const restMs = Math.min((clock.monotonicMs() - startMs) * (1 / share - 1), REST_MS_MAX);
+    await new Promise<void>((resolve) => clock.after(restMs, resolve));
+    return result;
   }
 
   wallMs(): number {

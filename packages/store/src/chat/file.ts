@@ -25,6 +25,8 @@ type WalState = Record<"busy" | "log" | "checkpointed", number>;
 
 /** Larger checkpoints would move fewer pages, but hold up the log's syncs for longer. */
 const CHECKPOINT_FRAMES = 1_000;
+/** A file's pages are written only once, so gathering them saves nothing. */
+const BULKY_CHECKPOINT_FRAMES = 250;
 /** Above this, a checkpoint briefly waits for readers that keep the WAL from restarting. */
 const WAL_FRAMES_MAX = 16_000;
 /** A WAL that has grown behind a long read is cut back to this when it restarts. */
@@ -84,10 +86,11 @@ export class ChatFile {
   }
 
   /** Commits, and sets {@link walFrames}. */
-  commit(): void {
+  commit(isBulky = false): void {
     if (this.isShrinking) this.shrink();
     const { log, checkpointed } = this.walCheckpoint("NOOP");
-    if (this.walFrames > 0 || log - checkpointed >= CHECKPOINT_FRAMES) this.walFrames = log;
+    const framesMax = isBulky ? BULKY_CHECKPOINT_FRAMES : CHECKPOINT_FRAMES;
+    if (this.walFrames > 0 || log - checkpointed >= framesMax) this.walFrames = log;
   }
 
   /** Moves the WAL into the main file, and returns {@link durableApplied}. */

@@ -33,6 +33,8 @@ export const NO_SALT = 0;
  * back with each group.
  */
 const PAGE = new Uint8Array(4096);
+/** One large sync of zeros would hold up the log's own. */
+const SYNC_BYTES = 512 * 1024;
 /** Small groups follow each other, so this many sectors are read at once. */
 const WINDOW_SECTORS = 512;
 
@@ -56,7 +58,10 @@ export function createSegment(
   try {
     disk.withFile(path, "create", (file) => {
       file.truncate(0);
-      for (let at = 0; at < bytes; at += PAGE.length) file.write(at, at === 0 ? head : PAGE);
+      for (let at = 0; at < bytes; at += PAGE.length) {
+        if (at > 0 && at % SYNC_BYTES === 0) file.sync();
+        file.write(at, at === 0 ? head : PAGE);
+      }
       file.sync();
     });
     disk.syncDirectoryOf(path);
