@@ -115,6 +115,7 @@ const EXTRA_IMPORTS = {
   "packages/chat/src/sha256": ["node:crypto", "@noble/hashes/*"],
   "packages/chat/src/service/": ["@parley/cluster"],
   "packages/chat/src/features/avatars": ["image-size/*"],
+  "packages/chat/src/features/emoji": ["image-size/*"],
   "packages/chat/src/search/segments": ["node:zlib"],
   "packages/client/src/transports/grpc": ["@grpc/grpc-js", "node:*"],
   "packages/client/src/export/": ["client-zip"],

@@ -38,6 +38,7 @@ export class P2Once implements Checker {
   readonly #results = new Map<string, string>();
   readonly #accounts: Accounts = new Map();
   readonly #first = new FirstApplied();
+  #files: Extract<AccessChange, { kind: "files" }> | undefined;
   /** Retries that reached the log and were answered with the first result. */
   repeated = 0;
 
@@ -50,6 +51,7 @@ export class P2Once implements Checker {
       const { command, applied, isClockSet, endedStatuses } = one;
       for (const change of applied.changes)
         if (change.kind === "account") this.#accounts.set(change.accountId, change);
+      const changes = applied.changes.filter((change) => this.#isEffect(change));
       if (applied.outcome.kind !== "ok") continue;
       // A read position is a maximum: moving it again to the same place is harmless by nature.
       if (READ_MARKS.includes(command.op?.$case ?? "")) continue;
@@ -66,8 +68,6 @@ export class P2Once implements Checker {
         continue;
       }
       this.repeated += 1;
-      // Time passes with a retry, too.
-      const changes = applied.changes.filter(({ kind }) => kind !== "time");
       if (!isClockSet && applied.deliveries.length + changes.length > 2 * endedStatuses) {
         this.#report({
           property: PROPERTY,
@@ -84,6 +84,19 @@ export class P2Once implements Checker {
         });
       }
     }
+  }
+
+  /**
+   * Before a retry too, time passes and deleted files are swept. No byte or quota moves by that.
+   */
+  #isEffect(change: AccessChange): boolean {
+    if (change.kind !== "files") return change.kind !== "time";
+    const before = this.#files ?? change;
+    this.#files = change;
+    const isSame =
+      JSON.stringify(before) ===
+      JSON.stringify({ ...change, unswept: before.unswept, unremoved: before.unremoved });
+    return !isSame || !(change.unswept < before.unswept || change.unremoved > before.unremoved);
   }
 
   onOutcome(operation: Operation, outcome: Outcome): void {
