@@ -16,6 +16,7 @@ import {
   openAccount,
   openCluster,
   servingNode,
+  setUpTeam,
   signUp,
 } from "../tests/browser/steps/shell.ts";
 
@@ -93,7 +94,7 @@ async function arrive(name, id, options = {}) {
   const context = await browser.newContext({ viewport: { width: 1180, height: 720 }, ...options });
   const page = await context.newPage();
   await page.goto(origin(id));
-  await signUp(page, name);
+  await (name === "ada" ? setUpTeam : signUp)(page, name);
   await openAccount(page);
   await page.getByLabel("Display name").fill(PEOPLE[name].name);
   await page.keyboard.press("Enter");

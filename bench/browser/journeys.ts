@@ -47,8 +47,9 @@ const browser = await launchChromium();
 try {
   const origin = (id: number) => `http://${cluster.node(id).http}`;
   const ann = await Person.arrive(browser, "ann", origin(1));
+  await ann.setUpTeam();
   const bob = await Person.arrive(browser, "bob", origin(2));
-  await Promise.all([ann.signUp(), bob.signUp()]);
+  await bob.signUp();
   await ann.createRoom("attic");
   await ann.createRoom("bench");
   await bob.joinRoom("bench");

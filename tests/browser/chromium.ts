@@ -9,7 +9,7 @@ import {
   type Page,
 } from "playwright-core";
 import { expect } from "vitest";
-import { createRoom, joinRoom, signUp } from "./steps/shell.ts";
+import { createRoom, joinRoom, setUpTeam, signUp } from "./steps/shell.ts";
 
 const NAMED = process.env.PARLEY_CHROMIUM ?? "";
 const isThere = (path: string) => path !== "" && existsSync(path);
@@ -124,8 +124,12 @@ export class Person {
     });
   }
 
-  signUp(setupToken?: string): Promise<void> {
-    return signUp(this.page, this.name, setupToken);
+  setUpTeam(setupToken?: string): Promise<void> {
+    return setUpTeam(this.page, this.name, setupToken);
+  }
+
+  signUp(): Promise<void> {
+    return signUp(this.page, this.name);
   }
 
   createRoom(name: string): Promise<void> {

@@ -62,3 +62,28 @@ export async function diagram(page: Page, name: string, hasNoise = false): Promi
   );
   return { name, mimeType: "image/png", buffer: Buffer.from(url.split(",")[1] ?? "", "base64") };
 }
+
+/** A WAV file with 8,000 bytes for each second. */
+export function silence(seconds: number): Buffer {
+  const bytes = Buffer.alloc(44 + 8_000 * seconds, 128);
+  bytes.write(
+    "RIFF....WAVEfmt \x10\0\0\0\x01\0\x01\0\x40\x1f\0\0\x40\x1f\0\0\x01\0\x08\0data",
+    "latin1",
+  );
+  bytes.writeUInt32LE(bytes.length - 8, 4);
+  bytes.writeUInt32LE(bytes.length - 44, 40);
+  return bytes;
+}
+
+export function seekTo(page: Page, seconds: number): Promise<void> {
+  return page.locator("audio, video").evaluate((player: HTMLMediaElement, at) => {
+    player.currentTime = at;
+  }, seconds);
+}
+
+export async function playsBeyond(page: Page, seconds: number): Promise<void> {
+  await page.waitForFunction(
+    (at) => (document.querySelector<HTMLMediaElement>("audio, video")?.currentTime ?? 0) > at,
+    seconds,
+  );
+}

@@ -353,8 +353,8 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     await root("uploadPiece", { ...FILE, fileId });
     for (bucket.isDown of [true, false]) await root("uploadPiece", { ...piece, fileId });
     await asRoot("send", { roomId, clientMessageId: "2", clientFileIds: [FILE.clientFileId] });
-    bucket.isDown = true;
-    await root("download", { fileId });
+    bucket.objects.clear();
+    for (bucket.isDown of [true, false]) await root("download", { fileId });
     await asRoot("setFileQuota", { bytes: 2 ** 23 });
     await root("beginUpload", { ...FILE, clientFileId: "large", size: 2 ** 24 });
   },

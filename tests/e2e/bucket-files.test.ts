@@ -47,7 +47,6 @@ describe.skipIf(MINIO.problem)("files in a bucket", { tags: "slow", timeout: 1_8
   const run = (line: string, at = three) =>
     at.run(line, {
       PARLEY_TOKEN: client.token,
-
       PARLEY_OPERATOR_TOKEN: client.token,
     });
   const said = async (line: string, at = three) => (await run(line, at)).output;
@@ -58,14 +57,17 @@ describe.skipIf(MINIO.problem)("files in a bucket", { tags: "slow", timeout: 1_8
     const found = files.find(({ attachment }) => attachment?.name === name);
     return { ...(found?.attachment as Attachment), seq: found?.seq ?? 0 };
   }
-  async function measured(line: string) {
+  function begin(line: string) {
     const env = {
       PARLEY_SERVER: three.grpc(1),
       PARLEY_TOKEN: client.token,
       XDG_STATE_HOME: three.dir,
     };
     const node = [process.execPath, TELL_PEAK];
-    const command = new ParleyProcess(line.split(" "), { node, env, cwd: three.dir });
+    return new ParleyProcess(line.split(" "), { node, env, cwd: three.dir });
+  }
+  async function measured(line: string) {
+    const command = begin(line);
     await command.ended;
     return command;
   }
@@ -185,6 +187,33 @@ describe.skipIf(MINIO.problem)("files in a bucket", { tags: "slow", timeout: 1_8
     await until(async () => (await objectsOf(file)).length === 0, "the pieces to go");
   });
 
+  test("Ctrl+C frees an upload's space, and an account's quota refuses one", async () => {
+    const used = async () => (await client.call("getAccount", { consistency: 2 })).fileBytes;
+    const before = await used();
+    const sending = begin("send lobby again --file large");
+    await until(async () => (await used()) !== before, "the upload to begin");
+    await sending.end("SIGINT");
+    expect(await used()).toBe(before);
+    expect(await said("file-quota --per-account 100MiB")).toContain("100");
+    expect(await said("send lobby again --file large")).toContain("100 MiB");
+  });
+
+  test("an export has the bucket's files, and an import puts them into another", async ({
+    onTestFinished,
+  }) => {
+    expect(JSON.parse((await run("export all.zip --all --json")).stdout).files).toBe(3);
+    const other = await ThreeServers.prepare({
+      files: { ...minio.settings, bucket: "s3://chat/other" },
+    });
+    onTestFinished(() => other.close());
+    await other.startReady();
+    await other.run("register --username ann", { PARLEY_PASSWORD: "a long password" });
+    const { code, output } = await other.run(`import slack ${three.dir}/all.zip --yes`);
+    expect(code, output).toBe(0);
+    await other.run("save lobby 3 --to got");
+    expect(readFileSync(join(other.dir, "got/second.mp4")).equals(FILM)).toBe(true);
+  });
+
   test("without the bucket, files fail with its cause and the chat goes on", async () => {
     await minio.server.kill();
     writeFileSync(join(three.dir, "note"), "a note");
@@ -238,5 +267,12 @@ describe.skipIf(MINIO.problem)("files in a bucket", { tags: "slow", timeout: 1_8
     expect(code).toBe(1);
     expect(await said("backup again")).toContain("1 MISSING OR DAMAGED");
     await expect(downloadFile(client, await find("first.mp4"))).rejects.toThrow("lost or changed");
+  });
+
+  test("an export and a scheduled backup finish without those files, and say so", async () => {
+    expect(await said("export rest.zip")).toContain("2 files are damaged");
+    three.configure({ ...settings(), backup: { to: "backups" } });
+    await three.startReady();
+    await until(async () => (await said("status")).includes("lacks 1 of 3"), "status to say so");
   });
 });

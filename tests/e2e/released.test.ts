@@ -1,6 +1,7 @@
 // What worked with a release still works. The release itself, or its record, is the reference.
 // New fields and names are allowed; missing or changed ones are not.
 import { execFile } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import { globSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -101,6 +102,33 @@ describe.runIf(HAS_HISTORY).for(RELEASES)("release $version", SUITE, (release) =
 
   test("has a command that prints the same with a new server", async () => {
     expect(await walk({ command: release })).toMatchObject(recordedWalk(release));
+  });
+
+  test("exchanges its largest file with the new command, at its server and a new one", async () => {
+    await using server = await LoneServer.create();
+    const programs = [programBefore(release), undefined];
+    const run = async (line: string, program?: string) => {
+      const { code, output } = await server.command("ada", line.split(" "), program);
+      expect(code, output).toBe(0);
+    };
+    const bytes = randomBytes(8 * 2 ** 20);
+    writeFileSync(join(server.dir, "film"), bytes);
+    let seq = 0;
+    async function exchange() {
+      for (const [sender, saver] of [programs, programs.toReversed()]) {
+        await run("send lobby here --file film", sender);
+        seq += 1;
+        await run(`save lobby ${seq} --to ${seq}`, saver);
+        expect(readFileSync(join(server.dir, `${seq}/film`)).equals(bytes)).toBe(true);
+      }
+    }
+    await server.start(release);
+    for (const line of ["register --username ada", "create-room lobby"])
+      await run(line, programs[0]);
+    await exchange();
+    await server.stop();
+    await server.start();
+    await exchange();
   });
 
   test.for([

@@ -248,7 +248,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const rita = await Person.arrive(stage.browser, "rita", origin);
       const { page } = rita;
       // A public URL makes the first account need the setup token, even on loopback.
-      await rita.signUp(readFileSync(join(dir, "n1/parley.db-setup.token"), "utf8").trim());
+      await rita.setUpTeam(readFileSync(join(dir, "n1/parley.db-setup.token"), "utf8").trim());
       await rita.createRoom("plain");
       await say(page, "plain words");
       await delivered(page, "plain words");

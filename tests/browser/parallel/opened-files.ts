@@ -2,7 +2,15 @@ import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { CHROMIUM, isReadable } from "../chromium.ts";
 import { stage } from "../parallel.ts";
-import { choose, chooseLarge, saved, sendFiles } from "../with-files.ts";
+import {
+  choose,
+  chooseLarge,
+  playsBeyond,
+  saved,
+  seekTo,
+  sendFiles,
+  silence,
+} from "../with-files.ts";
 
 const HTML = "<script>document.title = 'ran'</script>";
 const PDF = `%PDF-1.4
@@ -16,18 +24,6 @@ const file = (name: string, content: string | number[]) => ({
   mimeType: "text/plain",
   buffer: Buffer.from(content),
 });
-
-/** A WAV file with 8,000 bytes for each second. */
-function silence(seconds: number): Buffer {
-  const bytes = Buffer.alloc(44 + 8_000 * seconds, 128);
-  bytes.write(
-    "RIFF....WAVEfmt \x10\0\0\0\x01\0\x01\0\x40\x1f\0\0\x40\x1f\0\0\x01\0\x08\0data",
-    "latin1",
-  );
-  bytes.writeUInt32LE(bytes.length - 8, 4);
-  bytes.writeUInt32LE(bytes.length - 44, 40);
-  return bytes;
-}
 
 function record(page: Page): Promise<number[]> {
   return page.evaluate(async () => {
@@ -62,11 +58,6 @@ describe.skipIf(CHROMIUM === undefined)(
       const dialog = page.getByRole("dialog");
       const show = (name: string) => page.getByRole("button", { name: `Show ${name}` }).click();
       const close = () => dialog.getByRole("button", { name: "Close" }).click();
-      const playsBeyond = (seconds: number) =>
-        page.waitForFunction(
-          (at) => (document.querySelector<HTMLMediaElement>("audio, video")?.currentTime ?? 0) > at,
-          seconds,
-        );
       const talk = silence(1_200);
       await chooseLarge(page, stage.cluster, "talk.wav", talk);
       await choose(
@@ -79,14 +70,12 @@ describe.skipIf(CHROMIUM === undefined)(
       await sendFiles(page);
 
       await show("talk.wav");
-      await playsBeyond(0);
-      await dialog.locator("audio").evaluate((audio: HTMLAudioElement) => {
-        audio.currentTime = 1_150;
-      });
-      await playsBeyond(1_150.1);
+      await playsBeyond(page, 0);
+      await seekTo(page, 1_150);
+      await playsBeyond(page, 1_150.1);
       await close();
       await show("demo.webm");
-      await playsBeyond(0.1);
+      await playsBeyond(page, 0.1);
       await close();
       await show("broken.mp4");
       await dialog.getByText("can't open this file").waitFor();

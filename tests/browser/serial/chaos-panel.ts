@@ -32,7 +32,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await checker.click();
       await page.getByText("create your own account first").waitFor();
       const owner = await stage.arrive("owner");
-      await owner.signUp();
+      await owner.setUpTeam();
       await checker.click();
       const count = async (name: string) => {
         const text = await page.locator(`[data-count="${name}"]`).textContent();

@@ -8,10 +8,18 @@ export async function fillSignUp(page: Page, username: string): Promise<void> {
 }
 
 /** The first account of a publicly reachable instance needs `setupToken`. */
-export async function signUp(page: Page, username: string, setupToken?: string): Promise<void> {
+export async function setUpTeam(page: Page, owner: string, setupToken?: string): Promise<void> {
+  await page.getByLabel("Team name").fill("Stargazers");
+  await fillSignUp(page, owner);
+  if (setupToken !== undefined) await page.getByLabel("Setup token").fill(setupToken);
+  await page.getByRole("button", { name: "Create team" }).click();
+  await page.getByRole("button", { name: "Open the chat" }).click();
+  await page.locator(".shell").waitFor();
+}
+
+export async function signUp(page: Page, username: string): Promise<void> {
   await page.getByRole("button", { name: "Create an account" }).click();
   await fillSignUp(page, username);
-  if (setupToken !== undefined) await page.getByLabel("Setup token").fill(setupToken);
   await page.getByRole("button", { name: "Create account" }).click();
   // On a phone, the first room hides the sidebar.
   await page.locator(".shell").waitFor();

@@ -79,7 +79,7 @@ async function fetchAnew(node: AskedNode, piece: Piece): Promise<Uint8Array> {
   const bytes = await bucketOf(node).get(objectOf(piece)).catch(unavailable);
   if (isIntact(piece, bytes)) return bytes;
   throw new ParleyError(
-    "BUCKET_FAILED",
+    "CORRUPT",
     "The bucket has lost or changed a part of this file. An operator finds all such files with `parley verify --deep`.",
   );
 }

@@ -39,7 +39,7 @@ export interface Outline {
 }
 
 export class ChatExport {
-  /** Complete once `bytes` has ended. `missingFiles` were deleted while it ran. */
+  /** Complete once `bytes` has ended. `missingFiles` are damaged, or were deleted while it ran. */
   readonly counts = {
     revision: 0,
     people: 0,

@@ -1833,7 +1833,7 @@ export const OPENAPI: object = {
     "tags": [
      "Chat"
     ],
-    "description": "Reads a file, for anyone who may read its message. FILE_NOT_FOUND if deleted or unknown. Its own errors: FILE_NOT_FOUND, BUCKET_FAILED.",
+    "description": "Reads a file, for anyone who may read its message. FILE_NOT_FOUND if deleted or unknown. Its own errors: FILE_NOT_FOUND, BUCKET_FAILED, CORRUPT.",
     "requestBody": {
      "content": {
       "application/json": {

@@ -89,7 +89,7 @@ export const REASONS = {
   PROTOCOL_VERSION: 9,
   /** The client read its events too slowly. Resume from its cursor. */
   SLOW_SUBSCRIBER: 8,
-  /** A downloaded file doesn't match its checksum. Nodes also say it of a damaged snapshot. */
+  /** A file doesn't match its checksum, or the bucket has lost a part of it. Nodes also say it of a damaged snapshot. */
   CORRUPT: 15,
   /** The device has no room left for the outbox. */
   STORAGE_FULL: 8,
@@ -99,7 +99,7 @@ export const REASONS = {
   FILE_NOT_FOUND: 5,
   /** The uploaded bytes don't have the given SHA-256. Cancel the upload, and begin a new one. */
   HASH_MISMATCH: 9,
-  /** The bucket for files can't be reached, refuses, or has lost a piece. The server's log says which. */
+  /** The bucket for files can't be reached, or refuses. The server's log says which. */
   BUCKET_FAILED: 9,
   /** The invite is unknown, revoked, expired or used up, or its creator lost the right to invite. */
   INVITE_NOT_FOUND: 5,

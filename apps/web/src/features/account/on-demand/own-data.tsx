@@ -2,13 +2,14 @@
 import { useEffect, useRef, useState } from "react";
 import type { SettingProps } from "../../../core/feature.ts";
 import { useChat } from "../../../ui/chat-context.ts";
-import { Button } from "../../../ui/parts.tsx";
+import { Alert, Button } from "../../../ui/parts.tsx";
 import { retryImport } from "../../../ui/retry-import.ts";
 import { t } from "./texts.ts";
 
 export function OwnData({ run }: SettingProps) {
   const { client } = useChat();
   const [percent, setPercent] = useState<number>();
+  const [missing, setMissing] = useState(0);
   const running = useRef<AbortController>(undefined);
   useEffect(() => () => running.current?.abort(), []);
 
@@ -17,7 +18,7 @@ export function OwnData({ run }: SettingProps) {
     const { signal } = running.current;
     setPercent(0);
     const { saveExport } = await retryImport(() => import("./save-export.ts"));
-    await saveExport(client, signal, setPercent);
+    setMissing(await saveExport(client, signal, setPercent));
   }
 
   return (
@@ -32,6 +33,7 @@ export function OwnData({ run }: SettingProps) {
       ) : (
         <Button label={t("export.cancel", { percent })} onClick={() => running.current?.abort()} />
       )}
+      {missing > 0 && <Alert text={t("export.missing", { missing })} />}
     </section>
   );
 }

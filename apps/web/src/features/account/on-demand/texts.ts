@@ -25,6 +25,7 @@ export const { english, t } = catalogue({
   "export.what":
     "Save all rooms, messages and files that you can see, as a zip that other chats can import. Admins can see that you did. Keep the settings open until it's done.",
   "export.begin": "Export my data",
+  "export.missing": "Files that are damaged or were just deleted: {missing}. The rest is saved.",
   "export.cancel": "Cancel export ({percent}%)",
   "device.done": "Confirmed. Your terminal signs in now.",
   "device.title": "Sign in a terminal",
