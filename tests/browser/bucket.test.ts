@@ -2,7 +2,7 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import { MINIO } from "../../scripts/conda-programs.ts";
 import { startMinio } from "../harness/minio.ts";
-import { CHROMIUM } from "./chromium.ts";
+import { CHROMIUM, launchChromium } from "./chromium.ts";
 import { quietCluster } from "./quiet-cluster.ts";
 import { Stage } from "./stage.ts";
 import { openConsole, servingNode } from "./steps/shell.ts";
@@ -18,7 +18,14 @@ describe.skipIf(CHROMIUM === undefined || MINIO.problem)("a recording of over 10
     await stage.open(await quietCluster(3, `files: ${JSON.stringify(minio.settings)}`));
     onTestFinished(() => stage.cluster.destroy());
     onTestFinished(() => stage.browser.close());
-    const { page, complaints } = await stage.member("ann", { room: "cinema", hasWorker: true });
+    // A script hashes files of this size, so it needs the compilers that people have.
+    const browser = await launchChromium(["--js-flags=--turbofan"]);
+    onTestFinished(() => browser.close());
+    const { page, complaints } = await stage.member("ann", {
+      browser,
+      room: "cinema",
+      hasWorker: true,
+    });
     const button = (name: string) => page.getByRole("button", { name });
     const talk = silence(13_200);
     await chooseLarge(page, stage.cluster, "talk.wav", talk);

@@ -34,7 +34,7 @@ describe.skipIf(CHROMIUM === undefined)(
       second.start([first.grpc]);
       const person = await Person.arrive(network.browser, "quin", `http://${first.http}`);
       const { page } = person;
-      await person.signUp();
+      await person.setUpTeam();
       await person.createRoom("growing");
       await say(page, "alone");
       await delivered(page, "alone");
@@ -82,7 +82,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await stage.cluster.startAgain(1);
       await ann.page.getByText("Unsent messages are saved").waitFor();
       expect(await ann.page.getByText("of the old cluster").count()).toBe(0);
-      await ann.signUp();
+      await ann.setUpTeam();
       await ann.page.getByText("2 unsent messages from an earlier").waitFor();
       expect(await ann.page.getByRole("link", { name: "old room" }).count()).toBe(0);
       await ann.page.getByRole("button", { name: "Show", exact: true }).click();

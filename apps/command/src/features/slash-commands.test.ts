@@ -45,6 +45,8 @@ async function signUp(username: string): Promise<ParleyClient> {
 
 /** Bob, a program, owns "attic" and "lobby"; ann is at a terminal, in both, with the lobby open. */
 async function annAndBob() {
+  // The first account moderates every public room.
+  await signUp("owner");
   const [ann, bob] = [await signUp("ann"), await signUp("bob")];
   const visibility = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
   const ids: number[] = [];

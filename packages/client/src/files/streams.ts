@@ -89,7 +89,7 @@ async function sendPieces(
 ): Promise<void> {
   const { size, preview } = source;
   const window = new Window(LIMITS.fileChunkBytesMax, pieceBytesMax * piecesAtOnce, nowMs);
-  const hash = newHash();
+  const hash = newHash(size);
   const shown = preview && preview.length <= LIMITS.filePreviewBytesMax && { preview };
   // An explicit deadline exempts a piece from `quorumPatienceMs`.
   const patience = { signal, deadlineMs: TIMING.writeDeadlineMs };
@@ -102,7 +102,7 @@ async function sendPieces(
         : Math.min(size, start + window.bytes);
     const bytes = await readExactly(source, start, end - start);
     hash.update(bytes);
-    const ending = end === size && { sha256: hash.digest(), ...shown };
+    const ending = end === size && { sha256: await hash.digest(), ...shown };
     const send = ([offset, to]: [number, number]) => {
       const data = bytes.subarray(offset - start, to - start);
       return client.call(
@@ -138,7 +138,7 @@ export async function* downloadStream(
 ): AsyncIterable<Uint8Array<ArrayBuffer>> {
   const { downloadBytesMax: step } = LIMITS;
   const window = new Window(step, step * DOWNLOADS_AT_ONCE, nowMs);
-  const hash = newHash();
+  const hash = newHash(size);
   for (let done = 0; done < size; ) {
     const requests = partsOf(done, Math.min(size, done + window.bytes), step).map(([from, to]) =>
       downloadRange(client, fileId, from, to - from, { signal }),
@@ -146,7 +146,7 @@ export async function* downloadStream(
     for (const bytes of await window.round(requests)) {
       hash.update(bytes);
       done += bytes.length;
-      if (done === size && !hash.digest().every((byte, at) => byte === expected[at]))
+      if (done === size && !(await hash.digest()).every((byte, at) => byte === expected[at]))
         throw corrupt();
       onProgress?.({ done, size });
       yield bytes;

@@ -56,14 +56,15 @@ export function SignInPage({ notice, invite = "", onSignedIn }: SignInPageProps)
     dismiss();
   };
   if (secondStep) return secondStep;
-  if (client && empty) return <SetupPage {...{ client, needsToken, onSignedIn }} />;
+  const notices = <Notices {...{ notice, invite, registration, isOffline }} />;
+  if (client && empty) return <SetupPage {...{ client, notices, needsToken, onSignedIn }} />;
   if (client && wish === "forgot")
     return <ForgotPage client={client} onClose={choose("password")} />;
   const hasFields = !passwordsOff || !provider || wish === "password";
   const Enter = provider ? Button : PrimaryButton;
   return (
     <VisitorForm lead={t("signIn.lead")} onSubmit={submit}>
-      <Notices {...{ notice, invite, registration, isOffline }} />
+      {notices}
       {client && provider && (
         <PrimaryButton
           label={t("signIn.provider", { provider })}

@@ -7,7 +7,7 @@ import {
   type ParleyClient,
   RegistrationMode,
 } from "@parley/client/browser";
-import { useState } from "react";
+import { type ReactNode, useState } from "react";
 import { type SavedSignIn, saveSignIn } from "../../../chat/local-storage.ts";
 import { setBrand } from "../../../chat/team.ts";
 import { CopyButton } from "../../../ui/copy-button.tsx";
@@ -25,11 +25,12 @@ const INVITE_MS = 30 * DAY_MS;
 
 interface SetupPageProps {
   readonly client: ParleyClient;
+  readonly notices: ReactNode;
   readonly needsToken: boolean;
   readonly onSignedIn: (signIn: SavedSignIn, roomId?: number) => void;
 }
 
-export function SetupPage({ client, needsToken, onSignedIn }: SetupPageProps) {
+export function SetupPage({ client, notices, needsToken, onSignedIn }: SetupPageProps) {
   const { run, isBusy, problem } = useAction();
   const [logo, setLogo] = useState<Uint8Array>();
   // Each step is kept, so that another try goes on where one has failed.
@@ -62,6 +63,7 @@ export function SetupPage({ client, needsToken, onSignedIn }: SetupPageProps) {
   }
   return (
     <VisitorForm lead={t("setup.lead")} onSubmit={(value) => run(() => create(value))}>
+      {notices}
       <Field
         label={t("setup.team")}
         name="team"
