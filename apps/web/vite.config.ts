@@ -116,6 +116,9 @@ const REQUEST_DECODER = /^ {2}decode\([^)]*\): (\w*Request|ClientFrame) \{$.*?^ 
 const DEPTH_GUARD =
   /^ {4}const previousRecursionDepth .*?^ {4}try \{$(.*?)^ {4}\} finally \{.*?^ {4}\}$/gms;
 
+/** Only the command imports history. */
+const IMPORT_CODEC = /^(export const (?:Find)?Import\w+): MessageFns<\w+> = \{$.*?^\};$/gms;
+
 /** Tree shaking can't drop half of a codec. */
 function withoutServerCodecs(): Plugin {
   return {
@@ -125,6 +128,7 @@ function withoutServerCodecs(): Plugin {
       filter: { id: /\/protocol\/src\/generated\// },
       handler: (code) =>
         withoutServerEncoders(code)
+          .replace(IMPORT_CODEC, "$1 = {};")
           .replace(REQUEST_DECODER, "decode: createBase$1,")
           .replace(DEPTH_GUARD, "$1"),
     },

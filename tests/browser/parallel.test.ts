@@ -45,6 +45,5 @@ import "./parallel/typing.ts";
 import "./parallel/unusual-input.ts";
 import "./parallel/errors.ts";
 import "./parallel/company.ts";
-import "./parallel/own-data.ts";
 import "./parallel/while-away.ts";
 import "./parallel/writing.ts";

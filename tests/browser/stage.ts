@@ -174,7 +174,7 @@ export class Stage {
   }
 }
 
-async function tellOfFailure(stage: Stage, { name, result }: RunnerTestCase): Promise<void> {
+export async function tellOfFailure(stage: Stage, { name, result }: RunnerTestCase): Promise<void> {
   if (result?.state === "fail") console.log(`When "${name}" failed:\n${await stage.shown()}`);
 }
 

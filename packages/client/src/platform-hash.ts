@@ -1,4 +1,3 @@
-import { sha256 } from "@noble/hashes/sha2.js";
 import { platformSha256 } from "./platform.ts";
 
 /** Web Crypto can't hash in parts. A script can, but crawls where a browser has no compiler. */
@@ -14,9 +13,12 @@ interface Host {
 }
 
 /** The fastest SHA-256 that this platform has for exactly `size` bytes. */
-export function newHash(size: number): Hash {
+export async function newHash(size: number): Promise<Hash> {
   const native = (globalThis as Host).process?.getBuiltinModule?.("crypto").createHash("sha256");
-  return native ?? (size > GATHERED_BYTES_MAX ? sha256.create() : gathering(size));
+  if (native !== undefined) return native;
+  if (size <= GATHERED_BYTES_MAX) return gathering(size);
+  const { sha256 } = await import("@noble/hashes/sha2.js");
+  return sha256.create();
 }
 
 function gathering(size: number): Hash {

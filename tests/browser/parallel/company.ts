@@ -3,12 +3,12 @@
 import { readFileSync } from "node:fs";
 import { TOTP } from "otpauth";
 import type { Page } from "playwright-core";
-import { afterAll, beforeAll, describe, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, test } from "vitest";
 import { ParleyProcess } from "../../harness/command.ts";
 import { TestProvider } from "../../harness/provider.ts";
 import { CHROMIUM, hasNoViolations, Person } from "../chromium.ts";
 import { quietCluster } from "../quiet-cluster.ts";
-import { Stage } from "../stage.ts";
+import { Stage, tellOfFailure } from "../stage.ts";
 import { say } from "../steps/composer.ts";
 import { confirming, manage, openAccount, openConsole, openTab } from "../steps/shell.ts";
 
@@ -35,6 +35,7 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
     await stage.open(await quietCluster(3, provider.settings()));
     provider.serve(...[1, 2, 3].map((node) => stage.originOf(node)));
   }, 180_000);
+  afterEach(({ task }) => tellOfFailure(stage, task));
   afterAll(async () => {
     await Promise.all(people.map(({ context }) => context.close()));
     await stage.cluster.destroy();
@@ -126,6 +127,15 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
     await ada.getByRole("gridcell", { name: "ship_it" }).waitFor();
     await ada.getByRole("gridcell", { name: "ship_it" }).click();
     await ada.getByRole("button", { name: ":ship_it:, 1" }).getByRole("img").waitFor();
+  });
+
+  test("people save their own data as a zip", SLOW, async ({ expect }) => {
+    await openAccount(ada, "Security");
+    const [saved] = await Promise.all([ada.waitForEvent("download"), press(ada, "Export my data")]);
+    const zip = readFileSync(await saved.path(), "utf8");
+    expect(zip).toMatch(/^PK.*users\.json.*Hello from the provider.*channels\.json/s);
+    await hasNoViolations(ada);
+    await press(ada, "Close");
   });
 
   test("retention says what would go, and then it leaves the page", SLOW, async ({ expect }) => {

@@ -89,7 +89,7 @@ async function sendPieces(
 ): Promise<void> {
   const { size, preview } = source;
   const window = new Window(LIMITS.fileChunkBytesMax, pieceBytesMax * piecesAtOnce, nowMs);
-  const hash = newHash(size);
+  const hash = await newHash(size);
   const shown = preview && preview.length <= LIMITS.filePreviewBytesMax && { preview };
   // An explicit deadline exempts a piece from `quorumPatienceMs`.
   const patience = { signal, deadlineMs: TIMING.writeDeadlineMs };
@@ -138,7 +138,7 @@ export async function* downloadStream(
 ): AsyncIterable<Uint8Array<ArrayBuffer>> {
   const { downloadBytesMax: step } = LIMITS;
   const window = new Window(step, step * DOWNLOADS_AT_ONCE, nowMs);
-  const hash = newHash(size);
+  const hash = await newHash(size);
   for (let done = 0; done < size; ) {
     const requests = partsOf(done, Math.min(size, done + window.bytes), step).map(([from, to]) =>
       downloadRange(client, fileId, from, to - from, { signal }),

@@ -17,13 +17,14 @@ import { t } from "./texts.ts";
 
 /** The node asks the provider up to three times. */
 const PATIENCE = { deadlineMs: 30_000 };
+/** Not in a state's initializer: React may throw a first render away, and the trip with it. */
+const trip = takeTrip();
 
 export function SignOnPage({
   onSignedIn,
   onClose,
 }: Closable & { readonly onSignedIn: (signIn: SavedSignIn) => void }) {
   const { client } = useVisitor();
-  const [trip] = useState(takeTrip);
   const [namesake, setNamesake] = useState("");
   const { run, problem } = useAction();
   const leave = (path = trip.back) => {
