@@ -435,16 +435,16 @@ test.each([
 test("P11: a stale index goes a slice at a time, and nothing of it stays", () => {
   const { world, anna, roomId } = trio();
   passSegments(world, 4);
-  world.send(anna, roomId, "older");
+  world.send(anna, roomId, "bygone");
   world.machine.index();
   world.db.exec(`PRAGMA secure_delete = ON; UPDATE messages SET body = 'newer';
     UPDATE meta SET search_followed = 0`);
-  const hasOlder = () => Buffer.from(world.db.serialize()).includes("older");
+  const hasBygone = () => Buffer.from(world.db.serialize()).includes("bygone");
   world.reopen();
   world.machine.index();
-  expect([hasOlder(), bodiesOf(world, anna, "older")]).toEqual([true, []]);
+  expect([hasBygone(), bodiesOf(world, anna, "bygone")]).toEqual([true, []]);
   while (world.machine.indexingDue) world.machine.index();
-  expect([hasOlder(), bodiesOf(world, anna, "newer")]).toEqual([false, ["newer"]]);
+  expect([hasBygone(), bodiesOf(world, anna, "newer")]).toEqual([false, ["newer"]]);
 });
 
 test("a file that a program without an index has written gets one, whole, in slices", () => {

@@ -4,6 +4,7 @@ import { ParleyError } from "@parley/protocol";
 import { makeZip } from "client-zip";
 import type { ParleyClient } from "../client.ts";
 import { downloadStream } from "../files.ts";
+import { utcDay } from "../platform.ts";
 import { type EmojiNames, LISTS, listOf, Records } from "./records.ts";
 import { Stamps } from "./stamps.ts";
 
@@ -150,8 +151,7 @@ export class ChatExport {
   ): AsyncGenerator<Entry> {
     const lines: string[] = [];
     let [day, characters] = [-1, 0];
-    const dayFile = () =>
-      fileOf(`${folder}/${new Date(day * DAY_MS).toISOString().slice(0, 10)}`, lines.splice(0));
+    const dayFile = () => fileOf(`${folder}/${utcDay(day * DAY_MS)}`, lines.splice(0));
     for await (const { messages } of this.#pages("exportMessages", { roomId })) {
       for (const message of messages) {
         const isWritten = !message.deleted || Boolean(message.thread?.replyCount);

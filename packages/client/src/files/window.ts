@@ -1,5 +1,6 @@
 // How many bytes of a transfer are under way at once. They share the connection with the chat and
 // its signs of life, so a slow line must get no more than it carries in about a second.
+import { platformClock } from "../platform.ts";
 
 const GROW_BELOW_MS = 400;
 const SHRINK_ABOVE_MS = 1_200;
@@ -10,7 +11,7 @@ export class Window {
   readonly #most: number;
   readonly #nowMs: () => number;
 
-  constructor(least: number, most: number, nowMs = () => performance.now()) {
+  constructor(least: number, most: number, nowMs = platformClock.monotonicMs) {
     this.bytes = least;
     this.#least = least;
     this.#most = most;
