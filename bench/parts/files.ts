@@ -16,6 +16,7 @@ import type { Report } from "./part.ts";
 
 const PER_SECOND = 100;
 const SLICE_MS = 200;
+const WARM_UP_MS = 20_000;
 const USUAL_MS = 8_000;
 const MIB = LIMITS.clusterFileBytesMax / 2 ** 20;
 
@@ -63,7 +64,7 @@ export async function files({ program, rounds }: Options): Promise<Report> {
   }
 
   const [usual, beside]: [Latency[], Latency[]] = [[], []];
-  await sendsDuring(sleep(USUAL_MS));
+  await sendsDuring(sleep(WARM_UP_MS));
   for (let round = 0; round < rounds; round += 1) {
     usual.push(await sendsDuring(sleep(USUAL_MS)));
     beside.push(await sendsDuring(upload(inTurn(addresses, round))));

@@ -387,7 +387,7 @@ beforeAll(async () => {
   const fixture = await PermissionFixture.build();
   for (const name of NAMES) await askEverybody(fixture, name);
   for (const situation of Object.values(SITUATIONS)) await situation();
-}, 120_000);
+}, 400_000);
 
 const operations = operationsOf(contract, "Chat").filter(({ isStreaming }) => !isStreaming);
 

@@ -36,7 +36,7 @@ const PACE = {
 } as const;
 
 /** What an upload into the cluster gets while others write. */
-const SHARE_OF_TIME = 1 / 4;
+const SHARE_OF_TIME = 1 / 8;
 const DISK_CHECK_BYTES = 2 ** 20;
 
 const homeOf = (folder: string): Home => (folder === "" ? "cluster" : "bucket");

@@ -9,8 +9,6 @@ import { ChatFileDamage, loadChat, markSuspect, passes, structureOf } from "./ve
 /** Answers precede the commit. It follows at the first of these limits, or before a read. */
 const COMMIT_AFTER_MS = 100;
 const COMMIT_ENTRIES = 2_048;
-/** On average. Then chunks of files are among them. */
-const BULKY_ENTRY_BYTES = 4_096;
 const COMMIT_BYTES = 4 * 1024 * 1024;
 /** With fewer entries between two commits, there is time for the search index. */
 const QUIET_ENTRIES = 16;
@@ -110,12 +108,11 @@ function commitSoon(): void {
 /** Leaves no timer behind unless the index has work left. */
 function commit(file: ChatFile): void {
   const entries = uncommittedEntries;
-  const isBulky = uncommittedBytes > entries * BULKY_ENTRY_BYTES;
   clearTimeout(commitTimer);
   commitTimer = undefined;
   uncommittedEntries = 0;
   uncommittedBytes = 0;
-  file.commit(isBulky);
+  file.commit();
   // While entries come, their answers make the store run the checkpoint on another thread.
   if (entries === 0 && file.walFrames > 0) file.checkpoint();
   if (!file.machine.indexingDue) return;

@@ -25,8 +25,6 @@ type WalState = Record<"busy" | "log" | "checkpointed", number>;
 
 /** Larger checkpoints would move fewer pages, but hold up the log's syncs for longer. */
 const CHECKPOINT_FRAMES = 1_000;
-/** A file's pages are written only once, so gathering them saves nothing. */
-const BULKY_CHECKPOINT_FRAMES = 250;
 /** Above this, a checkpoint briefly waits for readers that keep the WAL from restarting. */
 const WAL_FRAMES_MAX = 16_000;
 /** A WAL that has grown behind a long read is cut back to this when it restarts. */
@@ -86,11 +84,10 @@ export class ChatFile {
   }
 
   /** Commits, and sets {@link walFrames}. */
-  commit(isBulky = false): void {
+  commit(): void {
     if (this.isShrinking) this.shrink();
     const { log, checkpointed } = this.walCheckpoint("NOOP");
-    const framesMax = isBulky ? BULKY_CHECKPOINT_FRAMES : CHECKPOINT_FRAMES;
-    if (this.walFrames > 0 || log - checkpointed >= framesMax) this.walFrames = log;
+    if (this.walFrames > 0 || log - checkpointed >= CHECKPOINT_FRAMES) this.walFrames = log;
   }
 
   /** Moves the WAL into the main file, and returns {@link durableApplied}. */

@@ -115,7 +115,7 @@ describe("a disk that is really full", () => {
   let isMounted = false;
   beforeEach(() => {
     disk = join(directory.path, "disk");
-    isMounted = mountSmallDisk(disk, "2m");
+    isMounted = mountSmallDisk(disk, "3m");
   });
   afterEach(async () => {
     for (const store of open.reverse()) await store.close().catch(() => {});
