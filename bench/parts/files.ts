@@ -58,7 +58,10 @@ export async function files({ program, rounds }: Options): Promise<Report> {
       XDG_STATE_HOME: folder.path,
     };
     const startMs = performance.now();
-    const { code, output } = await parley(["send", "uploader-0", "--file", path], { program, env });
+    const { code, output } = await parley(["send", "uploader-0", "--file", path], {
+      program,
+      env,
+    });
     if (code !== 0) throw new Error(output);
     rates.push((1_000 * MIB) / (performance.now() - startMs));
   }
@@ -76,12 +79,14 @@ export async function files({ program, rounds }: Options): Promise<Report> {
     roughly(medianOf(samples, (it) => it.p50Ms)),
     roughly(p99(samples)),
     (p99(samples) / p99(usual)).toFixed(2),
+    samples.map((it) => roughly(it.p99Ms)).join(", "),
   ];
   const header = [
     `${PER_SECOND} sends a second, median of ${rounds}`,
     "p50, ms",
     "p99, ms",
     "p99 : usual",
+    "p99 of each round",
   ];
   const rows = [
     row("as usual", usual),

@@ -51,7 +51,7 @@ describe.skipIf(CHROMIUM === undefined || MINIO.problem)("a recording of over 10
     await page.getByLabel("Space for each person's files").fill("0.125");
     await page.keyboard.press("Enter");
     await page.getByText("Saved.").waitFor();
-    await page.keyboard.press("Escape");
+    await page.getByRole("link", { name: "cinema" }).click();
     await chooseLarge(page, stage.cluster, "again.wav", talk);
     await page.locator(".uploads").getByText("128 MB").waitFor();
 

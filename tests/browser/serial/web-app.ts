@@ -54,7 +54,9 @@ describe.skipIf(CHROMIUM === undefined)(
         await chooseOption(owner.page.getByLabel("Who can sign up"), choice);
         if (choice === "Anyone")
           await owner.page.getByRole("button", { name: "Open sign-ups" }).click();
-        await owner.page.getByText("Sign-up setting saved.").waitFor();
+        const toast = owner.page.getByText("Sign-up setting saved.");
+        await toast.waitFor();
+        await toast.waitFor({ state: "detached" });
         await owner.page.keyboard.press("Escape");
       };
       await settings("No one");
