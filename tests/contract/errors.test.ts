@@ -313,6 +313,12 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     await withLimitsReached(() => root("addEmoji", ship));
     await asRoot("addEmoji", ship);
     await ann("addEmoji", ship);
+    await ann("removeEmoji", ship);
+  },
+  async "retention is for a room that is not there"() {
+    const { root } = await smallWorld();
+    await root("setRetention", { roomId: UNKNOWN, keepMs: 60_000 });
+    await root("previewRetention", { roomId: UNKNOWN, keepMs: 60_000 });
   },
   async "there is no provider and no mail, a room is archived, or a group names what is not there"() {
     const { roomId, asRoot, root, ann } = await smallWorld();
