@@ -38,7 +38,7 @@ export interface Answer {
   readonly status: number;
   /** By their names in lower case. */
   readonly headers: Readonly<Record<string, string>>;
-  readonly body: Buffer;
+  readonly body: Buffer<ArrayBuffer>;
 }
 
 /** An answer whose body is still to come. */
@@ -117,14 +117,14 @@ export function isTimeout(cause: unknown): boolean {
 
 /** Node's `fetch` can't be held to checked addresses, but it knows the operator's proxy. */
 async function sendAnywhere(url: URL, request: Request, signal: AbortSignal): Promise<Head> {
-  const { method, headers = {}, body = null } = request;
+  const { method, headers = {}, body = null } = request as Request & RequestInit;
   const response = await fetch(url, { method, headers, body, signal, redirect: "manual" });
   const { status } = response;
   return { status, headers: Object.fromEntries(response.headers), pieces: response.body ?? [] };
 }
 
 /** Leaving the loop early closes the connection, so an endless body costs nothing. */
-async function bodyOf(pieces: Head["pieces"], policy: Policy): Promise<Buffer> {
+async function bodyOf(pieces: Head["pieces"], policy: Policy): Promise<Answer["body"]> {
   const { bodyBytesMax, takesBeginning = false } = policy;
   const kept: Uint8Array[] = [];
   let bytes = 0;
