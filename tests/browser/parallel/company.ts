@@ -1,6 +1,7 @@
 // A new administrator's first hour, with a real provider: from an empty cluster to colleagues in
 // it.
 import { readFileSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
 import { TOTP } from "otpauth";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, test } from "vitest";
@@ -33,6 +34,8 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
   beforeAll(async () => {
     provider = await TestProvider.start();
     await stage.open(await quietCluster(3, provider.settings()));
+    // So slow that a client would ask a second node.
+    provider.before = (path) => path === "/token" && delay(1_500);
     provider.serve(...[1, 2, 3].map((node) => stage.originOf(node)));
   }, 180_000);
   afterEach(({ task }) => tellOfFailure(stage, task));

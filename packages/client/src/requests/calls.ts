@@ -49,6 +49,8 @@ interface Needs {
   readonly book: Pick<AddressBook, "allAmong">;
 }
 
+/** A provider takes its code only once, and each node would send its own mail. */
+const UNHEDGED: readonly OperationName[] = ["finishSignOn", "linkProvider", "testMail"];
 /** Half of what a session may leave unanswered is reserved for sends. */
 const CALLS_MAX = Math.min(1_024, LIMITS.unansweredRequestsPerSessionMax / 2);
 const EMPTY = new Uint8Array(0);
@@ -138,6 +140,7 @@ export class Calls {
 /** One call, over all its attempts. */
 class Call implements Ask {
   readonly isPatient = true;
+  readonly forbidsHedge: boolean;
   readonly result: Deferred<object>;
   /** "" if the operation needs no sign-in. */
   readonly token: string;
@@ -167,6 +170,7 @@ class Call implements Ask {
     this.#startedAtMs = needs.clock.monotonicMs();
     this.#alarm = new Alarm(needs.clock);
     this.#name = name;
+    this.forbidsHedge = UNHEDGED.includes(name);
     this.#isWrite = kind === "write";
     this.#request = { ...request.decode(EMPTY), ...fields };
     this.token = auth === "account" ? needs.signIn.token : "";

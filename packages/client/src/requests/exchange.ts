@@ -26,6 +26,8 @@ export type Outcome = Exclude<NonNullable<Reply["result"]>, { $case: "error" }> 
 export interface Ask {
   /** In a crowd it waits longer before a second node is dialled for it. Sends don't. */
   readonly isPatient?: boolean;
+  /** A second node would spoil it. While it is pending, slowness moves nothing to another node. */
+  readonly forbidsHedge?: boolean;
   /** Called before every transmission. */
   build(): { readonly op: Op; readonly timeoutMs: number };
   /** Called once. `isInDoubt`: another node also got the request and may still execute it. */
@@ -111,6 +113,7 @@ export class Exchange {
   /** Sends the hedge the oldest unanswered requests. The rest follows if it wins. */
   offer(link: Link): void {
     const unanswered = [...this.#pending.values()].filter(({ primary }) => primary !== undefined);
+    if (unanswered.some(({ ask }) => ask.forbidsHedge)) return;
     const batch = unanswered.slice(0, HEDGED_MAX).filter(({ hedge }) => hedge?.link !== link);
     for (const pending of batch) pending.hedge = this.#transmission(link);
     this.#send(link, batch);
