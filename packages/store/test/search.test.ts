@@ -95,7 +95,9 @@ test("P11: under a load that never pauses, the index keeps within its bound", as
   expect(unindexed(directory)).toBe(0);
 });
 
-test("a chat file without an index gets one while it serves", async () => {
+test("a chat file without an index gets one while it serves", {
+  tags: ["slow", "ci"],
+}, async () => {
   const directory = scratch();
   const first = await openOn(directory);
   await applyAll(first.chat);
@@ -111,7 +113,9 @@ test("a chat file without an index gets one while it serves", async () => {
   expect(await search(chat, '"revision 77"')).toEqual(found);
 });
 
-test("a snapshot from a program without an index is taken, and gets one", async () => {
+test("a snapshot from a program without an index is taken, and gets one", {
+  tags: ["slow", "ci"],
+}, async () => {
   const [here, there] = [scratch(), scratch()];
   const from = await openOn(there);
   await applyAll(from.chat);

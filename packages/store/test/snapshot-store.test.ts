@@ -2,7 +2,7 @@ import { closeSync, existsSync, openSync, readdirSync, writeSync } from "node:fs
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, describe, expect, test } from "vitest";
 import { logStoreAt, SqliteChatStore } from "../src/index.ts";
 import { chatEntries } from "./contract/chat-script.ts";
 import { THREE_VOTERS } from "./contract/chat-store-contract.ts";
@@ -32,7 +32,7 @@ snapshotStoreContract("memory", () => {
 const LOGS = {
   "SQLite, with the log in segments": logStoreAt,
 };
-for (const [name, logAt] of Object.entries(LOGS)) {
+describe.for(Object.entries(LOGS))("on disk", { tags: ["slow", "ci"] }, ([name, logAt]) => {
   snapshotStoreContract(name, () => {
     const directories = { from: scratchDirectory(), to: scratchDirectory() };
     return {
@@ -46,7 +46,7 @@ for (const [name, logAt] of Object.entries(LOGS)) {
       },
     };
   });
-}
+});
 
 let closing: (() => Promise<void> | void)[] = [];
 afterEach(async () => {
@@ -138,7 +138,9 @@ test("a snapshot is read while the next is made, and a large one is checked once
   expect([to.isUnchecked, await to.verify(), to.isUnchecked]).toEqual([true, undefined, false]);
 });
 
-test("a full disk while a snapshot is made: it says so, leaves nothing, and the node goes on", async () => {
+test("a full disk while a snapshot is made: it says so, leaves nothing, and the node goes on", {
+  tags: ["slow", "ci"],
+}, async () => {
   const directory = scratchDirectory();
   const { chat } = await openOn(directory, 10);
   const entries = chatEntries(100);
@@ -159,7 +161,9 @@ function damagePage(path: string): void {
   closeSync(fd);
 }
 
-test("a chat file that is damaged is named when no snapshot can be made of it; the next start puts it aside, however large it is", async () => {
+test("a chat file that is damaged is named when no snapshot can be made of it; the next start puts it aside, however large it is", {
+  tags: ["slow", "ci"],
+}, async () => {
   const directory = scratchDirectory();
   const { dbPath } = directory;
   const first = await openOn(directory);
@@ -187,7 +191,9 @@ test("a chat file that is damaged is named when no snapshot can be made of it; t
   expect(readdirSync(directory.path).filter((name) => name.includes("-suspect"))).toEqual([]);
 });
 
-test("damage that any thread meets is noted, so that the next start verifies the file", async () => {
+test("damage that any thread meets is noted, so that the next start verifies the file", {
+  tags: ["slow", "ci"],
+}, async () => {
   const directory = scratchDirectory();
   const { chat } = await openOn(directory);
   await chat.apply({ entries: chatEntries(50), confState: undefined });

@@ -71,7 +71,9 @@ test("the manual's examples work", async () => {
   ]);
 });
 
-test("the OpenAPI document is valid, and each of its operations is served", async () => {
+test("the OpenAPI document is valid, and each of its operations is served", {
+  tags: ["slow", "ci"],
+}, async () => {
   const document = (await (await fetch(`${server.http}/v1/openapi.json`)).json()) as {
     paths: object;
   };

@@ -200,7 +200,9 @@ describe("unary calls", () => {
     await expectConnectionStays();
   });
 
-  it("that are given up before their handler runs cost the connection nothing", async () => {
+  it("that are given up before their handler runs cost the connection nothing", {
+    tags: ["slow", "ci"],
+  }, async () => {
     const session = connectHttp2(`http://${server.address}`);
     session.on("error", () => {});
     let closed = false;
@@ -256,7 +258,9 @@ describe("the session stream", () => {
     await until(() => code() === status.OK, "the end");
   });
 
-  it("P11: an old version, garbage, and a frame that is too large end it with a reason", async () => {
+  it("P11: an old version, garbage, and a frame that is too large end it with a reason", {
+    tags: ["slow", "ci"],
+  }, async () => {
     const version = messageOf(ClientFrame, { hello: messageOf(Hello, { protocolVersion: 999 }) });
     for (const [bytes, reason] of [
       [ClientFrame.encode(version).finish(), "PROTOCOL_VERSION"],
@@ -429,7 +433,9 @@ describe("many connections", () => {
     await expectServing();
   });
 
-  it("P11: above connections_max clients are sent away; health checks, operators and peers are not", async () => {
+  it("P11: above connections_max clients are sent away; health checks, operators and peers are not", {
+    tags: ["slow", "ci"],
+  }, async () => {
     const small = await startServer("limits: {connections_max: 3}");
     const clients = Array.from({ length: 4 }, () => connectHttp2(`http://${small.address}`));
     const late = new Client(small.address, credentials.createInsecure());
@@ -477,7 +483,9 @@ describe("tools that know nothing of Parley", () => {
     });
   }
 
-  it("buf curl reads the services from reflection and calls them", async () => {
+  it("buf curl reads the services from reflection and calls them", {
+    tags: ["slow", "ci"],
+  }, async () => {
     const cluster = await curl("parley.v1.Cluster/Status", {});
     expect(cluster.output).toContain("hasQuorum");
     expect(JSON.parse(cluster.output)).toMatchObject({ leaderId: "1", hasQuorum: true });
@@ -543,7 +551,9 @@ describe("beyond loopback (P10)", () => {
   const REGISTER = "/parley.v1.Chat/Register";
   const STATUS = "/parley.v1.Cluster/Status";
 
-  it("the first account needs the token that the node printed; then it is forgotten", async () => {
+  it("the first account needs the token that the node printed; then it is forgotten", {
+    tags: ["slow", "ci"],
+  }, async () => {
     const open = await startServer("insecure: true", "0.0.0.0");
     try {
       const file = join(open.folder, "parley.db-setup.token");
@@ -570,7 +580,9 @@ describe("beyond loopback (P10)", () => {
     }
   });
 
-  it("the cluster's state is for the owner, operators, and this machine's operator token", async () => {
+  it("the cluster's state is for the owner, operators, and this machine's operator token", {
+    tags: ["slow", "ci"],
+  }, async () => {
     const lab = await TestAuthority.make();
     const open = await startServer("", "0.0.0.0", (folder) =>
       lab.equip(join(folder, "certs"), [1]),

@@ -127,7 +127,9 @@ describe("a damaged chat file", () => {
     }
   });
 
-  test("a torn or damaged WAL gives an older true state, or is refused; none older than durable", () => {
+  test("a torn or damaged WAL gives an older true state, or is refused; none older than durable", {
+    tags: ["slow", "ci"],
+  }, () => {
     const hashes = referenceHashes();
     const path = join(directory.path, "chat");
     const file = openFile(path);
@@ -154,7 +156,9 @@ describe("a damaged chat file", () => {
     expect(openPicture(writePicture(main, undefined), hashes)).toBe(durable);
   });
 
-  test("is put aside and made again from the log, and says so", async () => {
+  test("is put aside and made again from the log, and says so", {
+    tags: ["slow", "ci"],
+  }, async () => {
     const { dbPath } = directory;
     const owner = logStoreAt(dbPath);
     await owner.open();
@@ -204,7 +208,9 @@ describe("a damaged chat file", () => {
   });
 });
 
-test("a chat file that a newer program has written is not damaged: an older one leaves it alone, and says so", async () => {
+test("a chat file that a newer program has written is not damaged: an older one leaves it alone, and says so", {
+  tags: ["slow", "ci"],
+}, async () => {
   const { dbPath } = directory;
   const path = chatPath(dbPath, 1);
   const owner = logStoreAt(dbPath);
@@ -248,7 +254,9 @@ async function filledStore() {
   return { dbPath, owner, store };
 }
 
-test("a chat file that the raft file doesn't name is used if the named one is gone", async () => {
+test("a chat file that the raft file doesn't name is used if the named one is gone", {
+  tags: ["slow", "ci"],
+}, async () => {
   const { dbPath, owner, store } = await filledStore();
   await store.close();
   renameSync(chatPath(dbPath, 1), chatPath(dbPath, 2));
@@ -258,7 +266,9 @@ test("a chat file that the raft file doesn't name is used if the named one is go
   expect([accessCache.appliedIndex, repairs]).toMatchObject([ENTRIES.length, [{ file: "raft" }]]);
 });
 
-test("a row that changes under a running store is found by reading the file again", async () => {
+test("a row that changes under a running store is found by reading the file again", {
+  tags: ["slow", "ci"],
+}, async () => {
   const { dbPath, store } = await filledStore();
   expect(await store.verify()).toBeUndefined();
   const db = new DatabaseSync(chatPath(dbPath, 1));
@@ -360,7 +370,7 @@ describe("durable_applied", () => {
     found.close();
   });
 
-  test("moves by itself, and the WAL stays bounded (P11)", async () => {
+  test("moves by itself, and the WAL stays bounded (P11)", { tags: ["slow", "ci"] }, async () => {
     const { dbPath } = directory;
     const owner = logStoreAt(dbPath);
     await owner.open();

@@ -162,7 +162,9 @@ describe("a disk that is really full", () => {
     expect(surveyDisk(dbPath)).toMatchObject({ lastIndex: 0, loss: undefined });
   });
 
-  test("applying stops, and goes on from what was applied when there is room", async ({ skip }) => {
+  test("applying stops, and goes on from what was applied when there is room", {
+    tags: ["slow", "ci"],
+  }, async ({ skip }) => {
     skip(!isMounted, "mounting a tmpfs needs root");
     const dbPath = join(directory.path, "n1.db");
     const log = opened(logStoreAt(dbPath));
