@@ -170,7 +170,8 @@ class Call implements Ask {
     this.#startedAtMs = needs.clock.monotonicMs();
     this.#alarm = new Alarm(needs.clock);
     this.#name = name;
-    this.forbidsHedge = UNHEDGED.includes(name);
+    // A second factor's code works once too.
+    this.forbidsHedge = UNHEDGED.includes(name) || !!(fields as { code?: string }).code;
     this.#isWrite = kind === "write";
     this.#request = { ...request.decode(EMPTY), ...fields };
     this.token = auth === "account" ? needs.signIn.token : "";
