@@ -46,7 +46,7 @@ async function signUp(username: string): Promise<ParleyClient> {
 /** Bob, a program, owns "attic" and "lobby"; ann is at a terminal, in both, with the lobby open. */
 async function annAndBob() {
   // The first account moderates every public room.
-  await signUp("owner");
+  const owner = await signUp("owner");
   const [ann, bob] = [await signUp("ann"), await signUp("bob")];
   const visibility = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
   const ids: number[] = [];
@@ -79,7 +79,7 @@ async function annAndBob() {
     until(() => lines.some((line) => pattern.test(line)), `${pattern}, in ${lines.join(" / ")}`);
   chat.enter("/join lobby");
   await until(() => chat.open.id === lobby, "the lobby is open");
-  return { ann, bob, attic, lobby, chat, lines, shows };
+  return { owner, ann, bob, attic, lobby, chat, lines, shows };
 }
 
 it("naming somebody who is not in the room says so, and how to add them", {
@@ -468,11 +468,11 @@ it("others see the display name that one chooses; a sign-in that is forgotten el
 it("authors have their current display names, and deactivated people are marked", {
   tags: ["slow", "ci"],
 }, async () => {
-  const { ann, bob, lobby, chat, shows } = await annAndBob();
+  const { owner, bob, lobby, chat, shows } = await annAndBob();
   await bob.call("updateProfile", { displayName: "Bob Ross" });
   await bob.send(lobby, "hello");
   await shows(/#1 Bob Ross @bob: hello/);
-  await ann.call("setAccountActive", { username: "bob", active: false });
+  await owner.call("setAccountActive", { username: "bob", active: false });
   await until(() => chat.people.active.length === 1, "bob is deactivated");
   chat.enter("/show 1");
   await shows(/#1 Bob Ross @bob \(deactivated\): hello/);

@@ -4,7 +4,7 @@ import { FilesItem } from "./files-item.tsx";
 import { english } from "./later-texts.ts";
 
 // Early, in case the node that served the page dies.
-import("./save-file.ts").catch(() => {});
+import "./save-file.ts";
 
 export const additions: LaterAdditions = {
   settings: [{ rank: 40, group: "profile", View: FileUsage }],
