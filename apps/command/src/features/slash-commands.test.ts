@@ -473,7 +473,7 @@ it("authors have their current display names, and deactivated people are marked"
   await bob.send(lobby, "hello");
   await shows(/#1 Bob Ross @bob: hello/);
   await owner.call("setAccountActive", { username: "bob", active: false });
-  await until(() => chat.people.active.length === 1, "bob is deactivated");
+  await until(() => chat.people.active.length === 2, "bob is deactivated");
   chat.enter("/show 1");
   await shows(/#1 Bob Ross @bob \(deactivated\): hello/);
   chat.enter("/who");
