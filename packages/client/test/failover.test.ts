@@ -102,6 +102,20 @@ test("a slow node that answers after all keeps its session, and the second link 
   expect(cluster.dials).toHaveLength(2);
 });
 
+test.each([
+  ["login", { code: "" }, 1],
+  ["login", { code: "123456" }, 0],
+  ["finishSignOn", {}, 0],
+  ["linkProvider", {}, 0],
+  ["testMail", {}, 0],
+] as const)("a slow %s %j goes to %i other nodes", async (name, fields, copies) => {
+  const { clock, client, node } = await startedWorld(2);
+  watch(client.call(name, fields));
+  await clock.advance(2_000);
+  const asked = [1, 2].map((id) => node(id).sessions.flatMap(({ requests }) => requests).length);
+  expect(asked).toEqual([1, copies]);
+});
+
 test("a second node gets only the oldest sends, and the rest in order once it has won", async () => {
   const { clock, client, node } = await startedWorld(2);
   const sent = Array.from({ length: 20 }, (_, at) => watch(client.send(1, `m${at}`)));

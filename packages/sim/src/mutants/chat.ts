@@ -1,4 +1,6 @@
 // Planted bugs of the chat state, the node's service and the client SDK.
+
+import { FAILOVERS } from "./jobs.ts";
 import { type Mutant, onlyFaults } from "./mutant.ts";
 
 export const CHAT_MUTANTS: readonly Mutant[] = [
@@ -190,7 +192,8 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
       },
     ],
     caughtBy: ["retention"],
-    seedsMax: 16,
+    seedsMax: 4,
+    worlds: FAILOVERS,
   },
   {
     name: "code-works-again",
@@ -203,7 +206,8 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
       },
     ],
     caughtBy: ["admins, codes and the audit log"],
-    seedsMax: 16,
+    seedsMax: 4,
+    worlds: FAILOVERS,
   },
   {
     name: "cap-moves-along",
