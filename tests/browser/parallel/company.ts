@@ -200,7 +200,7 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
     ]);
     expect(readFileSync(await download.path(), "utf8")).toContain('"boss","room.rules"');
     await openTab(boss, "People");
-    await manage(boss, "ada", "Admin");
+    await confirming(boss, () => manage(boss, "ada", "Admin"));
     await ada.getByRole("link", { name: "Administration" }).waitFor();
     await confirming(boss, () => manage(boss, "ada", "Deactivate"));
     await press(ada, "Continue with Acme ID");

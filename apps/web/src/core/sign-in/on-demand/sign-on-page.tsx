@@ -64,10 +64,10 @@ export function SignOnPage({
   if (trip.isLink) {
     return (
       <VisitorForm
-        lead={t("signOn.confirm")}
+        lead={t("signOn.confirm", { name: savedSignIn()?.username ?? "" })}
         onSubmit={(value) => client && run(() => finish(client, value("password")))}
       >
-        <PasswordField label={t("signOn.password")} />
+        <PasswordField label={t("signOn.password")} autoFocus />
         <Alert text={problem} />
         <PrimaryButton type="submit" label={t("signOn.connect")} />
         <QuietButton label={t("app.cancel")} onClick={() => leave()} />

@@ -44,7 +44,7 @@ export const { english, t } = catalogue({
   "signOn.failed": "Couldn't sign you in.",
   "signOn.waiting": "Signing you in…",
 
-  "signOn.confirm": "Enter your Parley password to connect your account.",
+  "signOn.confirm": "Enter your Parley password to connect the account {name}.",
   "signOn.password": "Password",
   "signOn.connect": "Connect",
 });

@@ -27,7 +27,7 @@ export function DeviceView() {
         />
         <Alert text={problem} />
         <Status className="greeting" text={status} />
-        <PrimaryButton type="submit" label={t("device.confirm")} disabled={isBusy} />
+        {!status && <PrimaryButton type="submit" label={t("device.confirm")} disabled={isBusy} />}
       </Form>
     </section>
   );

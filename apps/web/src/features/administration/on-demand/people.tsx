@@ -124,17 +124,22 @@ function PersonMenu({ person, hasMail, act, ask }: PersonMenuProps) {
     label,
     onSelect: () => ask(make(client, person)),
   });
+  const agrees = (action: string, text: string) =>
+    confirm({ title: `${action}: ${named.name}`, text, action });
   const grave = (action: string, text: string, work: () => Promise<unknown>) => ({
     label: action,
     isDanger: true,
-    onSelect: async () =>
-      (await confirm({ title: `${action}: ${named.name}`, text, action })) && act(work),
+    onSelect: async () => (await agrees(action, text)) && act(work),
   });
   const setActive = () => client.call("setAccountActive", { username, active: deactivated });
   const roles = ROLES.map(([role, label]) => ({
     label,
     isChecked: role === roleOf(person),
-    onSelect: () => act(() => client.call("setAccountRole", { username, role })),
+    async onSelect() {
+      const isPromotion = role === ADMIN && !person.admin;
+      if (isPromotion && !(await agrees(t("staff.promote"), t("staff.promoteText")))) return;
+      await act(() => client.call("setAccountRole", { username, role }), t("options.saved"));
+    },
   }));
   const mail = () => act(() => client.call("mailLink", { username }), t("staff.mailed"));
   const items = [

@@ -166,6 +166,7 @@ function SignInRules({ team, run }: SectionProps) {
           onChange={({ target }) => turn(!target.checked)}
         />
       )}
+      {provider && <small>{t("options.provider", { provider })}</small>}
       {provider === "" && <small>{t("options.noProvider")}</small>}
     </>
   );
