@@ -307,7 +307,8 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
       },
     ],
     caughtBy: ["imports and exports"],
-    seedsMax: 16,
+    seedsMax: 4,
+    worlds: FAILOVERS,
   },
   {
     name: "export-shows-later-edits",
@@ -320,7 +321,8 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
       },
     ],
     caughtBy: ["imports and exports"],
-    seedsMax: 16,
+    seedsMax: 4,
+    worlds: FAILOVERS,
   },
   {
     name: "reads-whoever-reads",

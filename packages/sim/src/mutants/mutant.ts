@@ -28,7 +28,10 @@ export interface Mutant {
    * names by their files.
    */
   readonly inScenarios?: boolean | undefined;
-  /** What the worlds must have for the bug to matter, where few have it by themselves. */
+  /**
+   * What the worlds must have for the bug to matter, where few have it by themselves.
+   * They have no jobs, admins or imports unless this says `hasJobs`.
+   */
   readonly worlds?: WorldOverride | undefined;
 }
 
