@@ -228,7 +228,11 @@ describe.skipIf(MINIO.problem)("files in a bucket", { tags: "slow", timeout: 1_8
     expect(readdirSync(join(three.dir, "none"))).toEqual([]);
     expect(await said("verify --deep")).toContain("can't be reached");
     await client.send(roomId, "still here");
+    const exporting = begin("export patient.zip");
+    const exports = async () => (await client.call("listAudit", { text: "export.own" })).entries;
+    await expect.poll(exports).toHaveLength(1);
     await minio.start();
+    expect(await exporting.ended, exporting.output).toBe(0);
   });
 
   test("a restored cluster reads the original's files, and deletes only its own copies", async ({
@@ -270,9 +274,13 @@ describe.skipIf(MINIO.problem)("files in a bucket", { tags: "slow", timeout: 1_8
   });
 
   test("an export and a scheduled backup finish without those files, and say so", async () => {
-    expect(await said("export rest.zip")).toContain("2 files are damaged");
     three.configure({ ...settings(), backup: { to: "backups" } });
     await three.startReady();
+    expect(await run("export rest.zip")).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining("2 files are damaged"),
+      stderr: expect.stringContaining("old.html is damaged"),
+    });
     await until(async () => (await said("status")).includes("lacks 1 of 3"), "status to say so");
   });
 });

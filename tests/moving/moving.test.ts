@@ -216,6 +216,51 @@ test(
       "**welcome** @cy & <all>",
       "in the thread",
     ]);
+
+    const third = await home();
+    const thirdCy = await third.person("cy");
+    for (const name of ["own.zip", "all.zip"])
+      await third.json(`import slack ${join(from.folder, name)} --yes --no-files`);
+    const hits = async (client: ParleyClient) =>
+      (await client.call("search", { query: "about" })).hits.length;
+    expect([await hits(third.ann), await hits(thirdCy)]).toEqual([1, 0]);
+  },
+);
+
+test(
+  "a later export tells no news to who has left, and names who was only an id",
+  SLOW,
+  async () => {
+    const { ann, json, zip } = await home();
+    const bring = async (members: string[], day: object[], flags = "") => {
+      await zip("slack.zip", {
+        "users.json": [
+          { id: "UANN", name: "ann" },
+          { id: "UBEN", name: "ben", is_restricted: members.length === 1 },
+        ],
+        "groups.json": [{ id: "G1", name: "hr", members }],
+        "hr/2020-03-02.json": day,
+      });
+      return json(`import slack slack.zip --yes --no-files${flags}`);
+    };
+    await bring(
+      ["UANN", "UBEN"],
+      [
+        said(1, "hello", { reactions: [{ name: "wave", users: ["UEXT"] }] }),
+        said(2, "hi", { user: "UEXT", user_profile: { name: "eve", real_name: "Eve" } }),
+      ],
+    );
+    expect((await roomOf(ann, "hr")).messages.map(({ author }) => author)).toEqual(["ben", "eve"]);
+    expect(await bring(["UANN"], [said(3, "about ben")])).toMatchObject({
+      added: 0,
+      notes: [
+        "ben is a guest in the export, but a member here.",
+        "In #hr here, but not in the export: ben.",
+      ],
+    });
+    expect(await bring(["UANN"], [said(3, "about ben")], " --keep-members")).toMatchObject({
+      added: 1,
+    });
   },
 );
 

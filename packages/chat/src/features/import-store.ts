@@ -19,7 +19,10 @@ const SPAN_IDS = 1_024;
 /** Each costs a search when somebody goes to a date (P11). */
 const STRETCHES_MAX = 256;
 
-/** Accounts, rooms and files. A row outlasts what it names, so that no import brings that back. */
+/**
+ * Accounts, rooms, files and the stand-ins for missing roots. A row outlasts what it names, so that
+ * no import brings that back.
+ */
 export const IMPORTED = new Table("imported", {
   tag: 130,
   keyLength: 1,

@@ -54,6 +54,7 @@ import {
   IMPORTED,
   importedAs,
   importedMessagesOf,
+  wasImported,
 } from "./import-store.ts";
 import { checkBody, storedBody, storeMessage } from "./messages.ts";
 import { checkContent, orNull } from "./posts.ts";
@@ -173,13 +174,24 @@ const importMessage = logged("importMessage", ImportOutcome, {
     if (command.afterKey !== "" && !imported.has(room, command.afterKey))
       throw new ParleyError("PREDECESSOR_MISSING", "The message before this one has not arrived.");
     ensure(context.state.account(message.authorId) !== undefined, NO_AUTHOR);
-    const known = imported.find(room, message.key);
-    const added = known === undefined && message.kind !== EDIT;
+    const { key, kind } = message;
+    const own = imported.find(room, key);
+    const isLate = kind !== MISSING_ROOT && isStandIn(context, own);
+    const known = isLate ? imported.find(room, lateKeyOf(key)) : own;
+    const added = known === undefined && kind !== EDIT;
     const changed = known !== undefined && revise(context, room, known, message);
-    if (added) append(context, room, message);
+    if (added)
+      append(context, room, isLate ? { ...message, key: lateKeyOf(key), threadKey: key } : message);
     return encode(ImportOutcome, { seq: added ? room.lastSeq : (known?.seq ?? 0), added, changed });
   },
 });
+
+/** A root that comes after its replies can't take its stand-in's place, so it joins the thread. */
+const lateKeyOf = (key: string) => `${key}+0`;
+
+function isStandIn({ state }: ApplyContext, row: MessageRow | undefined): boolean {
+  return row?.deleted === true && wasImported(state, row.id);
+}
 
 function append(context: ApplyContext, room: RoomRow, message: ImportedMessage): void {
   const { state, revision: id, dateMs } = context;
@@ -229,6 +241,8 @@ function append(context: ApplyContext, room: RoomRow, message: ImportedMessage):
     previews: null,
   };
   imported.note(room, row);
+  if (message.kind === MISSING_ROOT)
+    context.db.put(IMPORTED, { sourceKey: row.clientMessageId, id });
   storeMessage(context, room, sender, row);
   if (room.memberCount > 0) {
     const view = messageView(row, authorName(state.account(authorId)));
@@ -284,8 +298,9 @@ function revise(
 /** Erases the parts of a long message from this one on. Part 0 is its start. */
 function eraseFrom(context: ApplyContext, room: RoomRow, key: string, first: number): boolean {
   const rows: MessageRow[] = [];
+  const find = (one: string) => importedMessagesOf(context.state).find(room, one);
   for (let part = first; part <= SEQUELS_MAX; part += 1) {
-    const row = importedMessagesOf(context.state).find(room, part === 0 ? key : `${key}+${part}`);
+    const row = part === 0 ? (find(lateKeyOf(key)) ?? find(key)) : find(`${key}+${part}`);
     if (row === undefined) break;
     if (!row.deleted) rows.push(row);
   }

@@ -1,5 +1,6 @@
 import { DatabaseSync } from "node:sqlite";
 import {
+  ImportedKind,
   ImportedMessage,
   LEVELS,
   type Message,
@@ -115,4 +116,44 @@ test("the file of an earlier release gets the index of imported messages", () =>
   db.exec("DROP INDEX messages_imported");
   openSchema(db);
   expect(db.prepare("PRAGMA index_info(messages_imported)").all()).toHaveLength(2);
+});
+
+test("a root that comes after its replies joins their thread, once, and can be deleted", async () => {
+  const { ann, roomId, bring } = await importing();
+  const bodies = async () =>
+    (await ann.call("history", { roomId })).messages.map((one) => [one.body, one.threadRootSeq]);
+  await bring([2015], { kind: ImportedKind.IMPORTED_KIND_MISSING_ROOT });
+  await bring([2016], { threadKey: "2015" });
+  expect([await bring([2015, 2016]), await bring([2015, 2016])]).toMatchObject([
+    { added: 1 },
+    { added: 0 },
+  ]);
+  expect(await bodies()).toEqual([
+    ["", 0],
+    ["year 2016", 1],
+    ["year 2015", 1],
+  ]);
+  await bring([2015], { kind: ImportedKind.IMPORTED_KIND_DELETION });
+  await bring([2015]);
+  expect((await bodies()).slice(2)).toEqual([["", 1]]);
+});
+
+test("an empty default room takes the export's topic, roles and bans, once", async () => {
+  const { ann } = await team();
+  const roomId = await ann.room("general", 1);
+  await ann.call("setRoomRules", { roomId, isDefault: true });
+  const member = async (name: string, banned: boolean) => {
+    const { accountId } = await ann.call("importPerson", { key: name, name });
+    return { accountId, banned, role: 2 as const, hiddenUpToKey: "" };
+  };
+  const members = [await member("dee", false), await member("troll", true)];
+  const roles = async () => {
+    await ann.call("importMembers", { roomId, members });
+    return (await ann.call("listMembers", { roomId })).members.map(({ role }) => role);
+  };
+  await ann.call("importRoom", { key: "g", name: "general", visibility: 1, topic: "All of us" });
+  expect((await ann.call("listRooms")).rooms).toMatchObject([{ topic: "All of us" }]);
+  expect(await roles()).toEqual([3, 2]);
+  await ann.call("setRole", { roomId, username: "dee", role: 1 });
+  expect(await roles()).toEqual([3, 1]);
 });

@@ -1,18 +1,21 @@
 // The people and rooms of an import. Members come after a room's messages, so that a new room's
 // history causes no events, and nobody has to catch up with it.
 import {
+  type ImportedMember,
   type ImportMatch,
   type ImportPersonCommand,
   type ImportQuery,
   type ImportRoomCommand,
   LIMITS,
   ParleyError,
+  RoomRemovalReason,
   RoomRole,
   RoomVisibility,
 } from "@parley/protocol";
 import { checkRoomId, checkSecretHash, ensure, isId, isWhole, unlessRefused } from "../checks.ts";
 import { type Feature, impersonal, keptAfterAccount } from "../feature.ts";
 import { everyField, read, write } from "../operation.ts";
+import { scalar } from "../sql/database.ts";
 import { accountOf, isDirect, isInUse, isOwner, isPublic, peopleOf } from "../state/access.ts";
 import { type ApplyContext, memberChange, type ReadContext } from "../state/context.ts";
 import type { ChatState } from "../state/state.ts";
@@ -44,11 +47,13 @@ import { checkEmail, MAILBOX_AT, mailboxOf, saveEmail, validateEmail } from "./m
 import {
   checkRoomLimits,
   enterRoom,
+  exitRoom,
   memberOrBlank,
   membershipChangedEvent,
   roomResetEvent,
+  setRoleOf,
 } from "./membership.ts";
-import { foundRoom } from "./rooms.ts";
+import { foundRoom, publishRoom } from "./rooms.ts";
 import {
   checkNames,
   checkStem,
@@ -63,6 +68,10 @@ const KEY: Line = { what: "The key", bytesMax: 128 };
 const ROOM_STEM: Line = { ...LINES.roomName, bytesMax: LIMITS.roomNameBytesMax - 8 };
 const SEAL_KEY_BYTES = 32;
 const PUBLIC_ROOM = ROOMS.where("visibility = 1 AND deleted = 0 AND name_key = ?");
+const IMPORTED_MEMBERS = scalar<string>(
+  `SELECT username FROM members JOIN accounts ON accounts.id = account_id
+   WHERE room_id = ? AND role > 0 AND deactivated = 0 AND account_id IN (SELECT id FROM imported)`,
+);
 const BY_OWNER = { by: "owner", action: "import" } as const;
 const IMPORTING = { ...BY_OWNER, since: STATE_VERSION_0_3_0, retryKey: everyField };
 
@@ -76,15 +85,22 @@ const findImported = read("findImported", {
   ...BY_OWNER,
   answer(context, _owner, { queries }) {
     checkCount(queries);
-    return { matches: queries.map((one) => matchOf(context, one)) };
+    return { matches: queries.map((one) => matchOf(context, one, queries.length === 1)) };
   },
 });
 
-function matchOf(rows: ReadContext, query: ImportQuery): ImportMatch {
+function matchOf(rows: ReadContext, query: ImportQuery, withMembers: boolean): ImportMatch {
   const knownId = importedAs(rows, query.key);
   const id = knownId || similarTo(rows, query);
-  const name = rows.account(id)?.username ?? rows.room(id)?.name ?? "";
-  return { id, name, imported: wasImported(rows, id), byKey: knownId > 0 };
+  const [account, room] = [rows.account(id), rows.room(id)];
+  return {
+    id,
+    name: account?.username ?? room?.name ?? "",
+    imported: wasImported(rows, id),
+    byKey: knownId > 0,
+    standing: account?.deleted ? undefined : account,
+    members: withMembers && room && !isPublic(room) ? rows.db.all(IMPORTED_MEMBERS, id) : [],
+  };
 }
 
 function similarTo(rows: ReadContext, { name, roomName, ...query }: ImportQuery): number {
@@ -212,8 +228,16 @@ function namedRoom(context: ApplyContext, command: ImportRoomCommand): RoomRow {
     holder?.lastSeq === 0 &&
     !wasImported(state, holder.id) &&
     !state.membersOf(holder.id).some(isGuest)
-  )
+  ) {
+    const taken = {
+      topic: holder.topic || topic,
+      announcements: holder.announcements || announcements,
+    };
+    state.saveRoom(holder, { ...taken, infoRevision: context.revision });
+    context.roomActivity(holder);
+    publishRoom(context, holder);
     return holder;
+  }
   let end = "";
   for (let number = 2; holderOf(nameKey + end); number += 1) end = `-${number}`;
   const names = { name: name + end, nameKey: nameKey + end };
@@ -240,6 +264,7 @@ const importMembers = write("importMembers", {
     const imported = importedMessagesOf(state);
     const room = imported.room(roomId);
     ensure(!isDirect(room), "The members of a direct conversation are fixed.");
+    for (const wanted of members) placeEarlyMember(context, room, wanted);
     const entered = members.flatMap(({ accountId, role, hiddenUpToKey, banned }) => {
       if (!state.liveAccount(accountId) || state.memberRow(roomId, accountId)) return [];
       if (banned) state.saveMember(memberOrBlank(context, roomId, accountId), { banned });
@@ -265,6 +290,27 @@ const importMembers = write("importMembers", {
     }
   },
 });
+
+/** A default room took them in with their account, before the import could say as what. */
+function placeEarlyMember(
+  context: ApplyContext,
+  room: RoomRow,
+  { accountId, role, banned }: ImportedMember,
+): void {
+  const member = context.state.member(room.id, accountId);
+  // An account's id is the revision that made it.
+  if (member?.changedRevision !== accountId || isOwner(member)) return;
+  const { ROOM_REMOVAL_REASON_BANNED: BANNED } = RoomRemovalReason;
+  if (banned)
+    exitRoom(
+      context,
+      { room, member },
+      accountOf(context, accountId),
+      BANNED,
+      context.caller.accountId,
+    );
+  else if (role !== member.role) setRoleOf(context, room, member, role);
+}
 
 function hasPlace(state: ChatState, room: RoomRow, accountId: number): boolean {
   const { membersPerRoomMax, roomsPerAccountMax } = LIMITS;

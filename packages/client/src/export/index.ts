@@ -4,7 +4,7 @@ import { ParleyError } from "@parley/protocol";
 import { makeZip } from "client-zip";
 import type { ParleyClient } from "../client.ts";
 import { downloadStream } from "../files.ts";
-import { utcDay } from "../platform.ts";
+import { platformClock, utcDay } from "../platform.ts";
 import { type EmojiNames, LISTS, listOf, Records } from "./records.ts";
 import { Stamps } from "./stamps.ts";
 
@@ -14,6 +14,8 @@ const DAY_CHARACTERS_MAX = 16 * 1024 * 1024;
 const BEGINNINGS_MAX = 10;
 /** Enough for a change of leader. */
 const PATIENCE = { deadlineMs: 60_000 };
+const BUCKET_PATIENCE_MS = 20_000;
+const BUCKET_RETRY_MS = 1_000;
 
 type Caller = Pick<ParleyClient, "call">;
 
@@ -51,6 +53,8 @@ export class ChatExport {
     files: 0,
     missingFiles: 0,
   };
+  /** The paths in the zip of the files that are cut short because they are damaged. */
+  readonly damaged: string[] = [];
   readonly #client: Caller;
   readonly #options: ExportOptions;
   #done = 0;
@@ -169,7 +173,7 @@ export class ChatExport {
         characters += line.length;
         this.#count(message);
         for (const file of this.#options.withFiles === false ? [] : message.attachments)
-          yield { name: records.pathOf(file), input: this.#download(file) };
+          yield { name: records.pathOf(file), input: this.#download(file, records.pathOf(file)) };
       }
       this.#done += messages.length;
       this.#options.onProgress?.(this.#done, this.#all);
@@ -184,17 +188,40 @@ export class ChatExport {
     for (const { accountIds } of reactions) counts.reactions += accountIds.length;
   }
 
-  async *#download(file: Attachment): AsyncGenerator<Uint8Array> {
+  async *#download(file: Attachment, path: string): AsyncGenerator<Uint8Array> {
     try {
-      yield* downloadStream(this.#client, file);
+      yield* downloadStream(patient(this.#client), file);
       this.counts.files += 1;
     } catch (cause) {
-      if (!["FILE_NOT_FOUND", "CORRUPT"].includes(ParleyError.from(cause).reason)) throw cause;
+      const { reason } = ParleyError.from(cause);
+      if (reason !== "FILE_NOT_FOUND" && reason !== "CORRUPT") throw cause;
       // That is also the answer once the export has ended, and then this throws.
       await this.#client.call("exportMessages", { exportId: this.counts.revision }, PATIENCE);
       this.counts.missingFiles += 1;
+      if (reason === "CORRUPT") this.damaged.push(path);
     }
   }
+}
+
+/** An export can't resume, so it also waits for a bucket that is away for a moment. */
+function patient(client: Caller): Caller {
+  return {
+    async call(name, request) {
+      const endMs = platformClock.monotonicMs() + BUCKET_PATIENCE_MS;
+      for (;;) {
+        try {
+          return await client.call(name, request, PATIENCE);
+        } catch (cause) {
+          if (
+            ParleyError.from(cause).reason !== "BUCKET_FAILED" ||
+            platformClock.monotonicMs() > endMs
+          )
+            throw cause;
+          await new Promise<void>((resolve) => platformClock.after(BUCKET_RETRY_MS, resolve));
+        }
+      }
+    },
+  };
 }
 
 function fileOf(name: string, lines: readonly string[]): Entry {

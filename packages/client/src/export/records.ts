@@ -99,6 +99,12 @@ export class Records {
       hidden_up_to: stamps.hiddenBy(hiddenUpToSeq),
       banned: banned || undefined,
     }));
+    // The caller's own floor, unless this is an export of everything.
+    const unseen = exported.members.reduce(
+      (most, { hiddenUpToSeq: floor }) =>
+        floor < (stamps.firstSeq ?? Infinity) ? Math.max(most, floor) : most,
+      0,
+    );
     return {
       id: this.#id("C", id),
       name: folder,
@@ -108,7 +114,15 @@ export class Records {
       members,
       topic: { value: topic, creator: "", last_set: 0 },
       purpose: { value: "", creator: "", last_set: 0 },
-      parley: { id, name, topic, announcements, history_open: historyOpen, members: places },
+      parley: {
+        id,
+        name,
+        topic,
+        announcements,
+        history_open: historyOpen,
+        begins_after: unseen || undefined,
+        members: places,
+      },
     };
   }
 

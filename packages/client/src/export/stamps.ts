@@ -5,6 +5,8 @@ const SECOND_US = 1_000_000;
 
 /** Those of one room. A later export gives the same messages the same ones. */
 export class Stamps {
+  /** Of the first message that the caller sees. */
+  firstSeq: number | undefined;
   /** By sequence number. */
   readonly #us: number[] = [];
   /** The members' history floors that are still ahead, descending. */
@@ -21,6 +23,7 @@ export class Stamps {
 
   /** In the room's order. */
   add({ seq, sentAtMs, threadRootSeq }: Message, isWritten: boolean): void {
+    this.firstSeq ??= seq;
     while ((this.#floors.at(-1) ?? seq) < seq)
       this.#hiddenUs.set(this.#floors.pop() ?? 0, this.#highestWrittenUs);
     // A root that is hidden from the caller needs one too.

@@ -1,8 +1,8 @@
 // Takes files to this cluster's folder in the bucket: copy, read back, switch by a command. They
-// come from the cluster, or after a restore from the earlier cluster's folder. Nothing is
-// remembered between calls, since the bucket shows which pieces it has.
+// come from the cluster, or after a restore from the earlier cluster's folder.
 import { NOBODY } from "@parley/chat";
 import type { AskedNode, Caller } from "@parley/chat/asked-node";
+import { onePer } from "@parley/chat/collections";
 import { readFileAt } from "@parley/chat/features/downloads";
 import {
   bucketOf,
@@ -17,6 +17,9 @@ import { LIMITS, type MoveFilesResponse, ParleyError } from "@parley/protocol";
 import { sideBySide } from "./side-by-side.ts";
 
 type Movable = NonNullable<ReturnType<typeof fileToMove.answer>>;
+
+/** What a node has read back, of the file that it is at. A name alone proves no good copy. */
+const checkedAt = onePer((_node: AskedNode) => new Set<string>());
 
 class LostPiece extends Error {}
 
@@ -78,7 +81,7 @@ export class Move {
       );
     await record(false, []);
     const listed = await bucketOf(node).list(prefixOf({ folder, fileId }));
-    const present = new Set(listed.map(({ name }) => name));
+    const present = new Set(listed.map(({ name }) => name)).intersection(checkedAt(node));
     const { filePieceBytesMax: step } = LIMITS;
     const hashes: Uint8Array[] = [];
     const fromCluster = (index: number) => async () => {
@@ -104,9 +107,8 @@ export class Move {
       else await copy();
     });
     if (!isWhole) return false;
-    // An earlier call may have failed because the keys can write, but not read.
-    if (listed[0] !== undefined) await bucketOf(node).get(listed[0].name);
     await record(true, hashes);
+    checkedAt(node).clear();
     return true;
   }
 
@@ -128,9 +130,7 @@ export class Move {
     const [bucket, name] = [bucketOf(this.#node), objectOf(piece)];
     await bucket.put(name, bytes);
     this.#hasCopied = true;
-    if (isIntact(piece, await bucket.get(name))) return;
-    // The next call would take it for a good copy.
-    await bucket.remove(name);
+    if (isIntact(piece, await bucket.get(name))) return void checkedAt(this.#node).add(name);
     throw new ParleyError(
       "BUCKET_FAILED",
       `${bucket.location}${name} did not come back as it was written.`,

@@ -24,6 +24,10 @@ export const commands: Commands = {
           givenPath,
         ),
         yes: flag("--yes", "accept the proposed accounts and addresses"),
+        keepMembers: flag(
+          "--keep-members",
+          "fill private rooms even if the export lacks some of their members",
+        ),
         files: flag("--no-files", "fetch no files, and ask no other host for anything"),
         fileHost: option(
           "--file-host <url>",

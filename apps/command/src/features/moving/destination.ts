@@ -18,7 +18,7 @@ const FIRST_PATIENCE = { deadlineMs: 15_000 };
 /** Requests for people or rooms that share a sync. */
 export const AT_ONCE = 32;
 
-type Write = "importPerson" | "importRoom" | "importMembers" | "importMessages";
+type Write = "importPerson" | "importRoom" | "importMembers" | "importMessages" | "renameAccount";
 
 export class Destination {
   readonly client: ParleyClient;

@@ -4,9 +4,12 @@ import { open, rename, rm } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
 import { ChatExport } from "@parley/client/export";
 import { codeOf, reasonOf } from "@parley/platform/errors";
+import { ExitCode } from "@parley/platform/exit-codes";
 import { UsageError } from "@parley/platform/usage-error";
 import { ParleyError } from "@parley/protocol";
 import type { Connected } from "../../connect/connection.ts";
+import { printable } from "../../text/format.ts";
+import { printLines } from "../../text/lines.ts";
 import { Progress } from "./progress.ts";
 import { countsLine } from "./report.ts";
 
@@ -31,11 +34,17 @@ export async function exportChat({ file, all, files }: Flags, { client, print }:
   try {
     if (file !== "-") await save(file, chat.bytes());
     else if (process.stdout.isTTY) throw new UsageError("Name a file, or pipe the zip somewhere.");
-    else return await pipeline(chat.bytes(), process.stdout, { end: false });
+    else await pipeline(chat.bytes(), process.stdout, { end: false });
   } finally {
     progress.end();
   }
-  const { counts } = chat;
+  const { counts, damaged } = chat;
+  printLines(
+    damaged.map((path) => printable(`${path} is damaged, and incomplete in the zip.`)),
+    process.stderr,
+  );
+  if (damaged.length > 0) process.exitCode = ExitCode.failure;
+  if (file === "-") return;
   print(
     { file, ...counts },
     `${file}: ${countsLine(counts)}, as of revision ${counts.revision}.`,

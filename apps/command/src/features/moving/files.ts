@@ -47,6 +47,8 @@ const addressOf = (file: Fields) =>
   URL.parse(textOf(file.url_private_download || file.url_private));
 
 export class Files {
+  /** Of those that no earlier run has brought, as the export gives them. */
+  newBytes = 0;
   readonly #to: Destination;
   readonly #inside: ReadonlyMap<string, Entry>;
   readonly #flags: FileFlags;
@@ -112,6 +114,7 @@ export class Files {
 
   /** Resolves with the problem, if it is only this file's. */
   async #copy(file: Fields, clientFileId: string): Promise<string | undefined> {
+    this.newBytes += Number(textOf(file.size)) || 0;
     if (this.#to.isDry) return undefined;
     // Unnamed at once, so that even a kill leaves nothing.
     const path = join(tmpdir(), `parley-${randomUUID()}`);

@@ -63,7 +63,9 @@ export class History {
     const { people, batches } = this.#parts;
     const { place, record, kind } = said;
     const author = authorOf(record);
-    const { accountId } = people.get(author) ?? (await people.addUnlisted(author, record));
+    const known = people.get(author);
+    const { accountId } =
+      known?.isNameless === false ? known : await people.addUnlisted(author, record);
     const blank = blankOf(said, accountId);
     if (kind === MESSAGE) this.#count(said, blank.threadKey !== "");
     if (

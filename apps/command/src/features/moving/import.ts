@@ -4,6 +4,7 @@ import { reasonOf } from "@parley/platform/errors";
 import { UsageError } from "@parley/platform/usage-error";
 import { ParleyError } from "@parley/protocol";
 import type { Connected } from "../../connect/connection.ts";
+import { size } from "../../text/format.ts";
 import { openArchive } from "./archive.ts";
 import { Batches } from "./batches.ts";
 import { saidIn, turnsOf } from "./days.ts";
@@ -17,9 +18,13 @@ import { Progress } from "./progress.ts";
 import { Report } from "./report.ts";
 import { Rooms } from "./rooms.ts";
 
+const OWN_QUOTA =
+  "all files pass through your own space, which is full. Raise it with `parley file-quota --per-account`";
+
 interface Flags extends MappingFlags, FileFlags {
   readonly path: string;
   readonly dryRun: boolean;
+  readonly keepMembers: boolean;
 }
 
 export async function importSlack(flags: Flags, { client, call, print }: Connected): Promise<void> {
@@ -51,10 +56,10 @@ async function bring(
   to: Destination,
   report: Report,
 ): Promise<void> {
-  const people = new People(to);
+  const people = new People(to, report);
   const rooms = new Rooms(to, people, report);
   await people.addListed(mapping);
-  await rooms.add([...layout.rooms.values()]);
+  await rooms.add([...layout.rooms.values()], flags.keepMembers);
 
   const [batches, files] = [new Batches(to, report), new Files(to, layout.uploads, flags, report)];
   const history = new History({ people, rooms, files, batches, report });
@@ -74,9 +79,15 @@ async function bring(
     progress.end();
   }
   await rooms.addMembers();
+  if (to.isDry && files.newBytes > 0)
+    report.notes.push(`The files to bring have ${size(files.newBytes)}.`);
 }
 
 function stopped(cause: unknown): never {
-  const message = `The import has stopped: ${reasonOf(cause).replace(/\.$/, "")}. Nothing is lost: the same command goes on from here.`;
+  const reason =
+    ParleyError.from(cause).subject === "own_files"
+      ? OWN_QUOTA
+      : reasonOf(cause).replace(/\.$/, "");
+  const message = `The import has stopped: ${reason}. Nothing is lost: the same command goes on from here.`;
   throw cause instanceof ParleyError ? new ParleyError(cause.reason, message) : new Error(message);
 }

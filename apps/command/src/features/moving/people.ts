@@ -1,28 +1,39 @@
 // The accounts of an export's people, and of those whom only its messages name.
 import { createHash } from "node:crypto";
-import type { ImportPersonRequest } from "@parley/protocol";
+import { type ImportedStanding, type ImportPersonRequest, ParleyError } from "@parley/protocol";
 import { type Fields, fieldsOf, isTrue, textOf } from "@parley/server/slack/values";
 import { AT_ONCE, chunksOf, type Destination, shortText } from "./destination.ts";
 import { isSlackId } from "./layout.ts";
 import { isGuest, type Mapped, personKey } from "./mapping.ts";
+import type { Report } from "./report.ts";
 
 const SLACKBOT = "USLACKBOT";
+const UNFIT_NAME = ["USERNAME_TAKEN", "INVALID_ARGUMENT", "TOO_LARGE"];
 
 export interface Person {
   readonly accountId: number;
   readonly username: string;
   /** Neither a bot, nor a guest, nor gone. */
   readonly mayOwn: boolean;
+  /** Only their id has been seen so far. */
+  readonly isNameless: boolean;
+  readonly standing: ImportedStanding | undefined;
+}
+
+function wordsFor({ deactivated, guest, bot }: ImportedStanding): string {
+  return deactivated ? "deactivated" : guest && !bot ? "a guest" : "a member";
 }
 
 export class People {
   /** For an export of Parley's: the accounts' ids here, by their ids there. */
   readonly moved = new Map<unknown, number>();
   readonly #to: Destination;
+  readonly #report: Report;
   readonly #byId = new Map<string, Person>();
 
-  constructor(to: Destination) {
+  constructor(to: Destination, report: Report) {
     this.#to = to;
+    this.#report = report;
   }
 
   get(id: string): Person | undefined {
@@ -47,6 +58,9 @@ export class People {
         standing,
         accountId,
       });
+      const [there, here] = [standing, person.standing ?? standing].map(wordsFor);
+      if (there !== here)
+        this.#report.notes.push(`${person.username} is ${there} in the export, but ${here} here.`);
       if (bot && profile.bot_id) this.#byId.set(textOf(profile.bot_id), person);
       this.moved.set(own.id, person.accountId);
     };
@@ -63,7 +77,8 @@ export class People {
         : shortText(profile.name || record.username || (bot ? "bot" : id));
     const displayName = shortText(profile.real_name) || name;
     const standing = { bot, guest: !bot, admin: false, deactivated: true };
-    if (this.#byId.has(id)) return this.#byId.get(id) as Person;
+    const seen = this.#byId.get(id);
+    if (seen && (!seen.isNameless || name === id)) return seen;
     // An earlier export may have listed them.
     const [known] = await this.#to.find([{ key: keyOf(id) }]);
     return await this.#add(id, { name, displayName, standing, accountId: known?.id ?? 0 });
@@ -72,15 +87,30 @@ export class People {
   async #add(id: string, request: Partial<ImportPersonRequest>): Promise<Person> {
     const key = keyOf(id);
     await this.#to.write("importPerson", { ...request, key });
-    const [found] = await this.#to.find([{ key }]);
+    let [found] = await this.#to.find([{ key }]);
+    if (found?.name === id && request.name !== id) {
+      await this.#name(id, request);
+      [found] = await this.#to.find([{ key }]);
+    }
     const { bot, guest, deactivated } = request.standing ?? {};
     const person = {
       accountId: found?.id ?? 0,
       username: found?.name || "someone",
       mayOwn: !bot && !guest && !deactivated,
+      isNameless: request.name === id,
+      standing: found?.standing,
     };
     this.#byId.set(id, person);
     return person;
+  }
+
+  /** Each of the two names may be refused, and then stays the id. */
+  async #name(username: string, { name = "", displayName = "" }: Partial<ImportPersonRequest>) {
+    for (const change of [{ displayName }, { newUsername: name }]) {
+      await this.#to.write("renameAccount", { username, ...change }).catch((cause) => {
+        if (!UNFIT_NAME.includes(ParleyError.from(cause).reason)) throw cause;
+      });
+    }
   }
 }
 

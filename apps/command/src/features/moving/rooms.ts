@@ -28,6 +28,8 @@ const OWN_FAULTS = [
   "ACCOUNT_NOT_FOUND",
   "LIMIT_REACHED",
 ];
+const FORMER_MEMBERS =
+  "private rooms whose news would reach people who have left; remove them, or use --keep-members";
 
 export interface Place {
   readonly id: number;
@@ -71,8 +73,8 @@ export class Rooms {
     return this.#byId.get(id);
   }
 
-  add(all: readonly SlackRoom[]): Promise<void> {
-    return this.#each(all, (room) => this.#add(room));
+  add(all: readonly SlackRoom[], keepMembers: boolean): Promise<void> {
+    return this.#each(all, (room) => this.#add(room, keepMembers));
   }
 
   addMembers(): Promise<void> {
@@ -95,11 +97,12 @@ export class Rooms {
     for (const some of chunksOf(all, AT_ONCE)) await Promise.all(some.map(tried));
   }
 
-  async #add(source: SlackRoom): Promise<void> {
+  async #add(source: SlackRoom, keepMembers: boolean): Promise<void> {
     const { fields } = source;
     const own = fieldsOf(fields.parley);
     const [key, name, visibility] = [
-      `slack room ${source.id}`,
+      // A part of a room is a room of its own, or its members would get the rest one day.
+      `slack room ${source.id} ${textOf(own.begins_after)}`.trim(),
       shortText(own.name || source.name),
       visibilityOf(source),
     ];
@@ -120,6 +123,12 @@ export class Rooms {
       this.#report.notes.push(`The name #${name} is taken, so that room gets a number.`);
     else if (isPublic && found?.id && found.name !== name)
       this.#report.notes.push(`#${name} is #${found.name} here.`);
+    const former =
+      visibility === PRIVATE && !keepMembers ? this.#unlisted(source, found?.members) : [];
+    if (former.length > 0) {
+      this.#report.notes.push(`In #${name} here, but not in the export: ${former.join(", ")}.`);
+      return this.#report.skip(FORMER_MEMBERS, name);
+    }
     const pins = new Set(listOf(fields.pins).map(({ id }) => keyOfTs(id)));
     this.#byId.set(source.id, {
       id: found?.id ?? 0,
@@ -129,6 +138,11 @@ export class Rooms {
       pins,
     });
     this.moved.set(own.id, found?.id ?? 0);
+  }
+
+  #unlisted({ fields }: SlackRoom, usernames: readonly string[] = []): string[] {
+    const listed = new Set(idsIn(fields.members).map((id) => this.#people.get(id)?.username));
+    return listed.size === 0 ? [] : usernames.filter((one) => !listed.has(one));
   }
 
   #membersOf({ fields }: SlackRoom): ImportedMember[] {

@@ -1,6 +1,6 @@
 // Forwarding fills the other room's draft, so the user can add a comment before sending.
 import { type Attachment, asQuote, type Message, type Room } from "@parley/client/browser";
-import { downloadFile } from "@parley/client/files";
+import { downloadStream } from "@parley/client/files";
 import { useRef, useState } from "react";
 import { savedDraft } from "../../chat/local-storage.ts";
 import { useName } from "../../core/people/names.tsx";
@@ -22,8 +22,15 @@ export function ForwardDialog({ message, onClose }: Closable & { readonly messag
   const name = useName(message.authorId, useAuthor(message)).replace(/[[\]]/g, "");
   const others = useRooms().rooms.filter(({ id }) => id !== message.roomId);
   const list = useListbox(matches(others, text, chat.accountId));
-  const copyOf = async (file: Attachment) =>
-    new File([await downloadFile(chat.client, file)], file.name);
+  const copyOf = async (file: Attachment) => {
+    // The browser keeps blobs outside the page's memory.
+    const parts: Blob[] = [];
+    for await (const bytes of downloadStream(chat.client, file)) {
+      if (preview.current === null) break;
+      parts.push(new Blob([bytes]));
+    }
+    return new File(parts, file.name);
+  };
   const forward = async ({ id }: Room) => {
     const files = await Promise.all(message.attachments.map(copyOf));
     // Closing the dialog during the download cancels.

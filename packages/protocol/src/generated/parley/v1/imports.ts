@@ -15,7 +15,10 @@ export const ImportedKind = {
   /** IMPORTED_KIND_EDIT - It is ignored unless its key is known. */
   IMPORTED_KIND_EDIT: 1,
   IMPORTED_KIND_DELETION: 2,
-  /** IMPORTED_KIND_MISSING_ROOT - A thread needs it. It is ignored if its key is known. */
+  /**
+   * IMPORTED_KIND_MISSING_ROOT - A thread needs it. It is ignored if its key is known. Should the true root come later, that
+   * becomes a reply under the key KEY+0.
+   */
   IMPORTED_KIND_MISSING_ROOT: 3,
   UNRECOGNIZED: -1,
 } as const;
@@ -62,6 +65,12 @@ export interface ImportMatch {
   /** An import has it, under this key or another. */
   imported: boolean;
   byKey: boolean;
+  /** Of an account. */
+  standing:
+    | ImportedStanding
+    | undefined;
+  /** Of a private room, if nothing else is asked: the usernames of its active, imported members. */
+  members: string[];
 }
 
 /** Creates an account without a password, or gives the key to an existing one. */
@@ -141,7 +150,10 @@ export interface ImportRoomCommand {
   nameKey: string;
 }
 
-/** Adds people to an imported room, but nobody who has been in it before. */
+/**
+ * Adds people to an imported room, but nobody who has been in it before. Whoever is in it only
+ * because it is a default room gets their role or ban.
+ */
 export interface ImportMembersRequest {
   roomId: number;
   members: ImportedMember[];
@@ -453,7 +465,7 @@ export const ImportQuery: MessageFns<ImportQuery> = {
 };
 
 function createBaseImportMatch(): ImportMatch {
-  return { id: 0, name: "", imported: false, byKey: false };
+  return { id: 0, name: "", imported: false, byKey: false, standing: undefined, members: [] };
 }
 
 export const ImportMatch: MessageFns<ImportMatch> = {
@@ -469,6 +481,12 @@ export const ImportMatch: MessageFns<ImportMatch> = {
     }
     if (message.byKey !== false) {
       writer.uint32(32).bool(message.byKey);
+    }
+    if (message.standing !== undefined) {
+      ImportedStanding.encode(message.standing, writer.uint32(42).fork()).join();
+    }
+    for (const v of message.members) {
+      writer.uint32(50).string(v!);
     }
     return writer;
   },
@@ -516,6 +534,22 @@ export const ImportMatch: MessageFns<ImportMatch> = {
             }
 
             message.byKey = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.standing = ImportedStanding.decode(reader, reader.uint32());
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.members.push(reader.string());
             continue;
           }
         }
