@@ -346,6 +346,9 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
       await ann("removeSecondFactor", { code });
     }
     await asAnn("linkProvider", { password: "ann-password", secret: SECRET, url: "{}" });
+    await asRoot("createPasswordLink", { username: "ann", secret: SECRET });
+    await asRoot("updateTeam", { passwordsOff: true });
+    await ann("usePasswordLink", { secret: SECRET, newPassword: SECRET });
     await asRoot("setAccountActive", { username: "ann", active: false });
     await ann("finishSignOn", { secret: SECRET, url: "{}" });
   },

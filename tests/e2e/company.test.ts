@@ -100,6 +100,27 @@ describe("a company's servers", { tags: "slow", timeout: 300_000 }, () => {
     expect(await run("audit room.rules --csv")).toContain(`"'=1+1"`);
   });
 
+  test("a group's room lifts no ban, and a namesake's address enters no account", async () => {
+    await run("create-room api");
+    await run("add-members api bob");
+    await run("kick api bob --ban");
+    await run("groups update backend --rooms api");
+    await run("add-members api backend");
+    await run("send api hello", "ann");
+    expect((await attempt("join api", "bob")).stderr).toContain("banned");
+    await run("people invite lee --display-name Lee_Ng");
+    const stored = async (rows: string, who?: string) => {
+      writeFileSync(join(three.dir, "lee.csv"), rows);
+      return (await attempt("accounts import lee.csv --addresses", who)).stderr;
+    };
+    expect(await stored("email\nlee@partner.example")).toContain('If this is "Lee_Ng"');
+    expect(await stored("username,email\nbob,b@example.org\nlee,lee@example.org", "ann")).toMatch(
+      /Line 2: Only the.*1 pending/s,
+    );
+    expect(await stored("username,email\nlee,lee@partner.example")).toContain("another address");
+    await run("people delete lee --yes");
+  });
+
   test("retention asks before it deletes, and emoji come from files", async () => {
     expect((await attempt("retention --days 30")).stderr).toMatch(/0 of the messages.*--yes/);
     expect(await run("retention --days 30 --yes")).toContain("30 d");

@@ -114,6 +114,8 @@ export interface PasswordChecks {
   countStranger(caller: Caller): void;
   /** Counts it, and tells the audit log. 0 = it named no account. */
   signInFailed(accountId: number, caller: Caller): void;
+  /** The credentials were right, so nobody is slowed down. */
+  signInRefused(accountId: number, caller: Caller): void;
   /** Submits a command for a caller without an account. Resolves with the response. */
   submitAsStranger(command: Command, caller: Caller): Promise<Uint8Array>;
 }

@@ -67,8 +67,13 @@ const PEOPLE: Commands = {
       { client, trust, call, print },
     ) {
       if (mail) await checkSendsMail({ call });
+      const entrance = await entranceOf({ call });
+      if (entrance?.passwordsOff && !email)
+        throw new UsageError(
+          "Passwords are off, so give their address at the provider with --email.",
+        );
       // An older server would skip these fields, and make a guest a member.
-      if ((guest || email) && !(await entranceOf({ call })))
+      if ((guest || email) && !entrance)
         throw new UsageError("Upgrade all servers before you use --guest or --email.");
       const secret = newSecret();
       const reply = await call("createAccount", { username, displayName, email, guest, secret });
@@ -79,6 +84,8 @@ const PEOPLE: Commands = {
           await call("mailLink", { username }),
           `The invitation to ${email} is on its way.`,
         );
+      if (entrance?.passwordsOff)
+        return print(reply, `${username} can now sign in with ${entrance.provider}, as ${email}.`);
       const path = passwordPath(secret);
       print(
         typed("CreateAccountResponse", { ...reply, path }),

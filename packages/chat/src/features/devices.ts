@@ -94,11 +94,9 @@ const signInDevice = write("signInDevice", {
     const confirmed = db.get(BY_CODE, command.code, ageMs);
     const parent = state.signIn(confirmed?.sessionId ?? 0);
     if (parent?.accountId !== account.id || parent.expiresAtMs <= ageMs) throw signInEnded();
-    // It is no way round a fixed lifetime, or round the provider's logout.
-    const isFixed = parent.expiresAtMs === parent.expiresAtMsMax;
-    const life = isFixed && { tokenTtlMs: parent.expiresAtMs - ageMs, isAbsolute: true };
+    // It is no way round the provider's logout.
     const byProvider = db.get(PROVIDER_SIGN_INS.byKey, parent.id);
-    const response = openSignIn(context, account, { ...command, ...life });
+    const response = openSignIn(context, account, command, parent);
     if (byProvider) db.insert(PROVIDER_SIGN_INS, { ...byProvider, sessionId: revision });
     return response;
   },

@@ -150,6 +150,14 @@ function needsProvider(state: ChatState, account: AccountRow): boolean {
   return teamOf(state).passwordsOff && !administers(account) && !account.bot;
 }
 
+export function checkPasswordsOn(state: ChatState, account: AccountRow): void {
+  if (needsProvider(state, account)) {
+    const message =
+      "Passwords are turned off. Sign in on the page, or with `parley login --browser`.";
+    throw denied(message, "passwords_off");
+  }
+}
+
 function needsFactor(state: ChatState, account: AccountRow): boolean {
   const { factorRule, passwordsOff } = teamOf(state);
   if (factorRule === FactorRule.FACTOR_RULE_EVERYBODY) return !account.bot;
@@ -163,11 +171,7 @@ export function checkPasswordIsEnough(
   proof: FactorProof | undefined,
 ): void {
   const { state, db } = context;
-  if (needsProvider(state, account)) {
-    const message =
-      "Passwords are turned off. Sign in on the page, or with `parley login --browser`.";
-    throw denied(message, "passwords_off");
-  }
+  checkPasswordsOn(state, account);
   const factor = db.get(FACTORS.byKey, account.id);
   if (factor !== undefined) spendProof(context, factor, proof);
   else if (needsFactor(state, account)) {

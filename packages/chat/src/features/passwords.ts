@@ -29,6 +29,7 @@ import type { AccountRow, RoomRow } from "../state/tables.ts";
 import { dateAtAge } from "../state/time.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES, validatePassword, validateSecret } from "../text.ts";
+import { checkPasswordsOn } from "./factor-checks.ts";
 import { PROVISIONS } from "./identities.ts";
 import { wasImported } from "./import-store.ts";
 import { dropLinkMails, MAILBOXES, mailboxOf, saveEmail } from "./mail-store.ts";
@@ -224,6 +225,7 @@ const usePasswordLink = write("usePasswordLink", {
     if (account === undefined || account.linkExpiresAtMs <= ageMs) {
       throw new ParleyError("PASSWORD_LINK_NOT_FOUND", "This link is invalid or has expired.");
     }
+    checkPasswordsOn(state, account);
     // An admin who holds the link or the address must not share the account with who holds the
     // other.
     const isFromAdmin = ![0, account.id].includes(account.linkMakerId);

@@ -1,6 +1,7 @@
 // Sign-ins. Only a token's hash is replicated; the token exists in the reply alone. Use
 // prolongs a sign-in up to a cap; see service/renewals.ts.
 import {
+  type Command,
   type CreateSessionCommand,
   LIMITS,
   type LoginRequest,
@@ -9,7 +10,7 @@ import {
   messageOf,
   ParleyError,
 } from "@parley/protocol";
-import type { AskedNode, Caller, Identity } from "../asked-node.ts";
+import type { AskedNode, Caller, Identity, Written } from "../asked-node.ts";
 import { hexOf } from "../bytes.ts";
 import { ensure, isId, tooLarge, unauthenticated } from "../checks.ts";
 import type { Feature } from "../feature.ts";
@@ -161,7 +162,7 @@ export async function signInWithPassword(
     const draft = { ...hashed, device, credentialsRevision, proof };
     const command = node.command("createSession", draft, { accountId, sessionId: 0 }, requestId);
     try {
-      const { revision } = await node.submit(command, caller);
+      const { revision } = await submitSignIn(node, command, caller);
       const identity = node.authentication.byHash(hashed.tokenHash);
       if (identity !== undefined) return { identity, token, revision };
       // The result of an earlier try, whose token is lost.
@@ -173,6 +174,15 @@ export async function signInWithPassword(
       await node.becomeCurrent(caller);
     }
   }
+}
+
+/** Apply records only what succeeds, so the node tells the audit log of a refusal. */
+export function submitSignIn(node: AskedNode, command: Command, caller: Caller): Promise<Written> {
+  return node.submit(command, caller).catch((cause: unknown) => {
+    if (["PERMISSION_DENIED", "WRONG_CODE"].includes(ParleyError.from(cause).reason))
+      node.credentials.signInRefused(command.accountId, caller);
+    throw cause;
+  });
 }
 
 /** Signs the caller's connection in, and returns what the response says about that. */
@@ -205,6 +215,8 @@ export function openSignIn(
   context: ApplyContext,
   account: AccountRow,
   { tokenHash, tokenTtlMs, isAbsolute, device }: HashedToken & { device: string },
+  /** One that is made from another ends no later than that can. */
+  parent?: SignInRow,
 ): Pick<LoginResponse, "account" | "tokenExpiresAtMs"> {
   const { state, revision, dateMs, ageMs } = context;
   checkTokenUnused(context, { tokenHash });
@@ -227,6 +239,7 @@ export function openSignIn(
     createdAtMs: dateMs,
     expiresAtMs: ageMs + tokenTtlMs,
     expiresAtMsMax: isRenewing && isAbsolute ? ageMs + tokenTtlMs : 0,
+    ...(parent && { expiresAtMs: parent.expiresAtMs, expiresAtMsMax: parent.expiresAtMsMax }),
   };
   state.saveSignIn(signIn);
   context.changes.push(signInChange(signIn));

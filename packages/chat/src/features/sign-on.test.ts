@@ -85,6 +85,31 @@ test("with passwords off, only admins use theirs, with a second factor", async (
   expect(signIn?.expiresAtMs).toBeLessThanOrEqual(world.clock.wallMs() + 86_400_000);
 });
 
+test("with passwords off, a link leaves the account to the provider, and a password is recorded", async () => {
+  const { world, ann, bob, signOn } = await company();
+  await ann.call("setAccountRole", { username: "bob", role: 3 });
+  await ann.call("updateTeam", { passwordsOff: true });
+  await bob.call("createAccount", { username: "dee", email: "dee@a.org", secret });
+  expect(await bob.refusal("usePasswordLink", { secret, newPassword: secret })).toBe(
+    "PERMISSION_DENIED passwords_off",
+  );
+  expect(await signOn({ email: "dee@a.org" })).toBe("dee");
+  await bob.refusal("login", { username: "cy", password: "cy-password" });
+  await world.clock.advance(6_000);
+  expect((await ann.call("listAudit", { text: "sign_in.failed" })).entries).toMatchObject([
+    { account: "cy" },
+  ]);
+});
+
+test("a terminal gains no lifetime over a sign-in by password", async () => {
+  const { world, bob } = await company();
+  await world.clock.advance(60_000);
+  await bob.call("confirmDevice", await world.call("signInDevice", { secret }));
+  await world.call("signInDevice", { secret });
+  const [first, second] = (await bob.call("listSessions")).sessions;
+  expect(second?.expiresAtMs).toBe(first?.expiresAtMs);
+});
+
 test("an admin never shares an account with whom it was made for", async () => {
   const { ann, bob, cy, signOn } = await company();
   await ann.call("setAccountRole", { username: "bob", role: 3 });
@@ -99,12 +124,20 @@ test("an admin never shares an account with whom it was made for", async () => {
     );
 });
 
-test("who turns out to be a guest at their first sign-in leaves the default rooms", async () => {
+test("who turns out to be a guest at their first sign-in leaves the rooms they were put in", async () => {
   const { ann, enter } = await company();
   await ann.call("setRoomRules", { roomId: await ann.room("hall", 1), isDefault: true });
   await ann.call("createAccount", { username: "dee", email: "dee@a.org", secret });
+  await ann.call("saveUserGroup", {
+    name: "staff",
+    add: ["dee"],
+    rooms: { ids: [await ann.room("ops", 1)] },
+  });
   await enter({ email: "dee@a.org", groups: [], guest: true });
-  expect((await ann.call("listPublicRooms")).rooms).toMatchObject([{ memberCount: 1 }]);
+  expect((await ann.call("listPublicRooms")).rooms).toMatchObject([
+    { memberCount: 1 },
+    { memberCount: 1 },
+  ]);
   expect((await enter({ groups: [], guest: false })).account?.guest).toBe(true);
 });
 

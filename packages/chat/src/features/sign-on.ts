@@ -44,9 +44,10 @@ import {
   newToken,
   openSignIn,
   refuseOversizedPassword,
+  submitSignIn,
 } from "./sign-ins.ts";
 import { CACHED_USER_GROUPS } from "./user-group-store.ts";
-import { followClaims } from "./user-groups.ts";
+import { followClaims, roomsByGroups } from "./user-groups.ts";
 import { checkNames, checkStem, displayNameFrom, numbered, usernameFrom } from "./usernames.ts";
 
 const CLAIM: Line = { what: "An id from the provider", bytesMax: 512 };
@@ -124,7 +125,7 @@ const finishSignOn = write("finishSignOn", {
     };
     // No retry gets this far, since the provider refuses its code.
     const command = node.command("finishSignOn", draft, NOBODY, node.requestId(""));
-    const { revision } = await node.submit(command, caller);
+    const { revision } = await submitSignIn(node, command, caller);
     const identity = node.authentication.byHash(tokenHash);
     if (identity === undefined) throw signOnFailed("You were signed out. Try again.");
     return encode(FinishSignOnResponse, {
@@ -165,7 +166,7 @@ const finishSignOn = write("finishSignOn", {
       const action = existing ? "provider.link" : "account.create";
       record(context, { action, actor: PROVIDER, accountId: account.id });
     }
-    if (isFirst && command.guest && !account.guest) leaveDefaultRooms(context, account);
+    if (isFirst && command.guest && !account.guest) leaveUnaskedRooms(context, account);
     followRole(context, account, command);
     if (existing === undefined) context.tell("onAccountCreated", account);
     if (command.hasGroups) followClaims(context, account, command.groupIds);
@@ -245,8 +246,8 @@ function link(context: ApplyContext, account: AccountRow, identity: ProviderIden
 }
 
 /** The directory made the account before its role was known. */
-function leaveDefaultRooms(context: ApplyContext, account: AccountRow): void {
-  for (const room of context.state.defaultRooms()) {
+function leaveUnaskedRooms(context: ApplyContext, account: AccountRow): void {
+  for (const room of [...context.state.defaultRooms(), ...roomsByGroups(context.state, account)]) {
     const member = context.state.member(room.id, account.id);
     if (member)
       exitRoom(

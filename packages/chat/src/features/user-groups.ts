@@ -146,6 +146,13 @@ function roomsOf(rows: Rows, { roomIds }: UserGroupRow): RoomRow[] {
   return rooms.filter((room) => isPublic(room) && !room.deleted);
 }
 
+/** The rooms that the account's groups lead into. */
+export function roomsByGroups(rows: Rows, { id }: AccountRow): RoomRow[] {
+  return rows.db
+    .all(OF_ACCOUNT, id)
+    .flatMap(({ groupId }) => roomsOf(rows, groupOf(rows, groupId)));
+}
+
 export function checkChangeCount({ add, remove }: Record<keyof Changes, unknown[]>): void {
   const { userGroupChangesMax: max } = LIMITS;
   ensure(add.length + remove.length <= max, `Add or remove at most ${max} people at once.`);

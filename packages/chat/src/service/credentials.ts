@@ -55,6 +55,10 @@ export class Credentials implements PasswordChecks {
 
   signInFailed(accountId: number, caller: Caller): void {
     this.countStranger(caller);
+    this.signInRefused(accountId, caller);
+  }
+
+  signInRefused(accountId: number, caller: Caller): void {
     this.#parts.failedSignIns.add(accountId, caller.remote);
   }
 

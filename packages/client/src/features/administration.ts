@@ -29,6 +29,23 @@ export async function peopleOfGroup(client: Caller, groupId: number): Promise<Ac
   return people;
 }
 
+/** Adding somebody by name lifts their ban, which adding their group must not. */
+async function welcomeIn(client: Caller, roomId: number, groupId: number): Promise<Account[]> {
+  const banned = new Set<number | undefined>();
+  let pageToken = "";
+  do {
+    const page = await client
+      .call("listMembers", { roomId, banned: true, pageToken })
+      .catch((cause) => {
+        // Whoever can't see bans can't lift them either.
+        if (ParleyError.from(cause).reason !== "PERMISSION_DENIED") throw cause;
+      });
+    for (const { account } of page?.members ?? []) banned.add(account?.id);
+    pageToken = page?.nextPageToken ?? "";
+  } while (pageToken !== "");
+  return (await peopleOfGroup(client, groupId)).filter(({ id }) => !banned.has(id));
+}
+
 /** How a change of many members went. */
 export interface BulkOutcome {
   readonly changed: string[];
@@ -48,7 +65,7 @@ export async function changeMembers(
     const group = groups.find((one) => one.name.toLowerCase() === name.toLowerCase());
     if (group === undefined) usernames.add(name);
     else
-      for (const one of await peopleOfGroup(client, group.id))
+      for (const one of await welcomeIn(client, roomId, group.id))
         one.deactivated || usernames.add(one.username);
   }
   const outcome: BulkOutcome = { changed: [], refused: [] };
@@ -81,7 +98,7 @@ export async function saveUserGroup(
   while (add.length + remove.length > 0) await client.call("saveUserGroup", { groupId, ...some() });
   const gained = request.rooms?.ids.filter((id) => before?.rooms.every((room) => room.id !== id));
   for (const roomId of gained ?? []) {
-    const members = (await peopleOfGroup(client, groupId)).filter(({ guest }) => !guest);
+    const members = (await welcomeIn(client, roomId, groupId)).filter(({ guest }) => !guest);
     await changeMembers(
       client,
       "inviteMember",

@@ -204,7 +204,7 @@ export const MESSAGES = {
   FindImportedRequest: { queries: "ImportQuery[]", consistency: "Consistency", min_revision: "uint64" },
   FindImportedResponse: { matches: "ImportMatch[]", revision: "uint64", stale_ms: "uint64" },
   ImportQuery: { key: "string", email: "string", name: "string", room_name: "string" },
-  ImportMatch: { id: "uint64", name: "string", imported: "bool", by_key: "bool" },
+  ImportMatch: { id: "uint64", name: "string", imported: "bool", by_key: "bool", standing: "ImportedStanding", members: "string[]" },
   ImportPersonRequest: { key: "string", name: "string", display_name: "string", email: "string", standing: "ImportedStanding", account_id: "uint64", request_id: "string" },
   ImportPersonResponse: { account_id: "uint64", revision: "uint64" },
   ImportPersonCommand: { key: "string", username: "string", username_key: "string", display_name: "string", email: "string", standing: "ImportedStanding", account_id: "uint64", seal_key: "bytes" },

@@ -1998,7 +1998,7 @@ export const OPENAPI: object = {
     "tags": [
      "Chat"
     ],
-    "description": "Adds people to an imported room, but nobody who has been in it before. Its own errors: PERMISSION_DENIED, ROOM_NOT_FOUND.",
+    "description": "Adds people to an imported room, but nobody who has been in it before. Whoever is in it only because it is a default room gets their role or ban. Its own errors: PERMISSION_DENIED, ROOM_NOT_FOUND.",
     "requestBody": {
      "content": {
       "application/json": {
@@ -3286,7 +3286,7 @@ export const OPENAPI: object = {
     "tags": [
      "Chat"
     ],
-    "description": "Sets the password of the link's account, and ends all of its sign-ins. Its own errors: PASSWORD_LINK_NOT_FOUND.",
+    "description": "Sets the password of the link's account, and ends all of its sign-ins. Its own errors: PASSWORD_LINK_NOT_FOUND, PERMISSION_DENIED.",
     "security": [],
     "requestBody": {
      "content": {
@@ -9227,6 +9227,35 @@ export const OPENAPI: object = {
      },
      "by_key": {
       "type": "boolean"
+     },
+     "standing": {
+      "$ref": "#/components/schemas/ImportedStanding",
+      "description": "Of an account."
+     },
+     "members": {
+      "type": "array",
+      "items": {
+       "type": "string"
+      },
+      "description": "Of a private room, if nothing else is asked: the usernames of its active, imported members."
+     }
+    }
+   },
+   "ImportedStanding": {
+    "type": "object",
+    "description": "What kind of account somebody gets.",
+    "properties": {
+     "bot": {
+      "type": "boolean"
+     },
+     "guest": {
+      "type": "boolean"
+     },
+     "admin": {
+      "type": "boolean"
+     },
+     "deactivated": {
+      "type": "boolean"
      }
     }
    },
@@ -9259,24 +9288,6 @@ export const OPENAPI: object = {
      },
      "request_id": {
       "type": "string"
-     }
-    }
-   },
-   "ImportedStanding": {
-    "type": "object",
-    "description": "What kind of account somebody gets.",
-    "properties": {
-     "bot": {
-      "type": "boolean"
-     },
-     "guest": {
-      "type": "boolean"
-     },
-     "admin": {
-      "type": "boolean"
-     },
-     "deactivated": {
-      "type": "boolean"
      }
     }
    },
@@ -9356,7 +9367,7 @@ export const OPENAPI: object = {
    },
    "ImportMembersRequest": {
     "type": "object",
-    "description": "Adds people to an imported room, but nobody who has been in it before.",
+    "description": "Adds people to an imported room, but nobody who has been in it before. Whoever is in it only because it is a default room gets their role or ban.",
     "properties": {
      "room_id": {
       "type": "integer",

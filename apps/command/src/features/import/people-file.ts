@@ -38,6 +38,8 @@ export interface PeopleFile {
   readonly problems: Remark[];
   /** A sentence that says which column gave what. */
   readonly columnsUsed: string;
+  /** Otherwise usernames are made from addresses or names. */
+  readonly hasUsernames: boolean;
   /** Sentences about what was guessed or ignored. */
   readonly warnings: string[];
 }
@@ -220,7 +222,11 @@ function describe({ header, columns, markColumns }: Layout) {
     ignored.length > 0 && `Did not use ${listOf(ignored)}.`,
     ignored.length > 0 && !hasNames && 'If one of these holds names, give it the heading "name".',
   ].filter((warning) => warning !== false);
-  return { columnsUsed: `Used ${listOf(used)}.`, warnings };
+  return {
+    columnsUsed: `Used ${listOf(used)}.`,
+    hasUsernames: columns.includes("username"),
+    warnings,
+  };
 }
 
 function warnOfRows({ warnings }: PeopleFile, body: readonly Row[], layout: Layout): void {

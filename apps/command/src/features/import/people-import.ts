@@ -124,13 +124,21 @@ async function* create(
   { days, renew, mail, addresses }: ImportFlags,
 ): AsyncGenerator<Result> {
   if (mail) await checkSendsMail(connected);
+  const { account: own } = await connected.call("getAccount");
+  // An admin is refused for single accounts, and anybody else for all.
+  const ownersAffair = own?.admin ? expected("PERMISSION_DENIED") : undefined;
+  const stored = mail || addresses ? await allAddresses(connected) : undefined;
   for (const person of file.people) {
     const { line, username, name: displayName } = person;
     const secret = newSecret();
     const request = { username, displayName, secret, ttlMs: days * UNIT_MS.d, renewLink: renew };
-    const reply = await connected.call("createAccount", request).catch(expected("USERNAME_TAKEN"));
+    const reply = await connected
+      .call("createAccount", request)
+      .catch(expected("USERNAME_TAKEN"))
+      .catch(ownersAffair);
     if (reply instanceof ParleyError) {
-      file.problems.push({ line, message: `${reply.message} Choose another.` });
+      const advice = reply.reason === "USERNAME_TAKEN" ? " Choose another." : "";
+      file.problems.push({ line, message: reply.message + advice });
       continue;
     }
     const isPending = statusOf(reply) === "pending";
@@ -146,9 +154,17 @@ async function* create(
       file.skipped.push({ line, message });
     }
     const wantsMail = mail && reply.expiresAtMs > 0;
-    const isStored =
-      (wantsMail || (addresses && !isDoubtful)) && (await storeAddress(connected, file, person));
-    const isMailed = wantsMail && isStored;
+    const isWanted = person.email !== "" && (wantsMail || (addresses && !isDoubtful));
+    const problem =
+      isWanted &&
+      (doubtAbout(person, file, holder, stored?.get(reply.account?.id)) ??
+        (await storeAddress(connected, person)));
+    if (problem)
+      file.problems.push({
+        line,
+        message: `${problem} The address of ${username} was not stored.`,
+      });
+    const isMailed = wantsMail && isWanted && !problem;
     if (isMailed) await connected.call("mailLink", { username });
     const link =
       reply.expiresAtMs > 0 && linkTo(connected, passwordPath(secret), reply.expiresAtMs);
@@ -158,23 +174,42 @@ async function* create(
   }
 }
 
+/** By account. */
+async function allAddresses({ call }: Connected): Promise<Map<number | undefined, string>> {
+  const addresses = new Map<number | undefined, string>();
+  let pageToken = "";
+  do {
+    const page = await call("listPeople", { pageToken });
+    for (const { account, email } of page.people) addresses.set(account?.id, email);
+    pageToken = page.nextPageToken;
+  } while (pageToken !== "");
+  return addresses;
+}
+
+/** An address leads into its account, so a namesake's must never get there. */
+function doubtAbout(
+  { name, email }: Person,
+  file: PeopleFile,
+  holder = "",
+  stored = "",
+): string | undefined {
+  if (stored === email.toLowerCase()) return undefined;
+  if (stored !== "")
+    return "The account has another address. To replace it, use `parley people email`.";
+  if (holder === name || file.hasUsernames) return undefined;
+  return `If this is "${holder}", add that name or a username column.`;
+}
+
+/** Resolves with the problem, if there is one. */
 async function storeAddress(
   { call }: Connected,
-  file: PeopleFile,
-  { line, username, email }: Person,
-): Promise<boolean> {
-  if (email === "") return false;
+  { username, email }: Person,
+): Promise<string | undefined> {
   const saved = await call("setEmail", { username, email })
     .catch(expected("EMAIL_TAKEN"))
-    .catch(expected("INVALID_ARGUMENT"));
-  if (saved instanceof ParleyError) {
-    file.problems.push({
-      line,
-      message: `${saved.message} The address of ${username} was not stored.`,
-    });
-    return false;
-  }
-  return true;
+    .catch(expected("INVALID_ARGUMENT"))
+    .catch(expected("PERMISSION_DENIED"));
+  return saved instanceof ParleyError ? saved.message : undefined;
 }
 
 function statusOf(reply: CreateAccountResponse) {

@@ -49,7 +49,9 @@ export function Security(props: SettingProps) {
       {person && entrance?.provider && (
         <Provider person={person} run={props.run} name={entrance.provider} />
       )}
-      {person && entrance?.mail && <Email person={person} run={run} />}
+      {person && (entrance?.mail || person.email) && (
+        <Email person={person} run={run} hasMail={entrance?.mail === true} />
+      )}
       <Sessions {...props} />
       {isUpgraded && <OwnData {...props} />}
       {hasPassword && <DeleteAccount {...props} />}
@@ -121,9 +123,9 @@ function Provider({ person, run, name }: SectionProps & { readonly name: string 
       <h3>{t("security.provider")}</h3>
       <div className="toggle">
         {person.linked ? t("security.linked", { name }) : t("security.unlinked", { name })}
-        {!person.linked && (
+        {person.hasPassword && (
           <Button
-            label={t("security.link")}
+            label={person.linked ? t("security.relink") : t("security.link")}
             onClick={() => run(() => goToProvider(client, { isLink: true }))}
           />
         )}
@@ -132,7 +134,7 @@ function Provider({ person, run, name }: SectionProps & { readonly name: string 
   );
 }
 
-function Email({ person, run }: SectionProps) {
+function Email({ person, run, hasMail }: SectionProps & { readonly hasMail: boolean }) {
   const { client } = useChat();
   const { email, unconfirmedEmail: waiting } = person;
   const save: Submit = (value) =>
@@ -140,7 +142,7 @@ function Email({ person, run }: SectionProps) {
   return (
     <section>
       <h3>{t("security.mail")}</h3>
-      {person.hasPassword ? (
+      {hasMail && person.hasPassword ? (
         <Form key={email} className="line" onSubmit={save}>
           <Field
             label={t("security.address")}
@@ -156,7 +158,7 @@ function Email({ person, run }: SectionProps) {
       )}
       <Status text={waiting && t("security.confirm", { email: waiting })} />
       <Alert text={person.mailProblem} />
-      {email && (
+      {hasMail && email && (
         <Switch
           label={t("security.digest")}
           checked={person.digest}

@@ -47,6 +47,7 @@ export const { english, t } = catalogue({
   "security.provider": "Single sign-on",
   "security.linked": "You can sign in with {name}.",
   "security.unlinked": "Connect this account to sign in with {name}.",
+  "security.relink": "Connect again",
   "security.link": "Connect",
   "security.mail": "Email",
   "security.address": "Email address",

@@ -44,7 +44,8 @@ const roleOf = ({ admin, guest }: Account) => (admin ? ADMIN : guest ? GUEST : M
 export function People({ run }: TabProps) {
   const { client } = useChat();
   const [filter, setFilter] = useState<keyof typeof FILTERS>("all");
-  const hasMail = useEntrance()?.mail === true;
+  const entrance = useEntrance();
+  const hasMail = entrance?.mail === true;
   const list = useRows(async (asked) => {
     const { people, nextPageToken } = await client.call("listPeople", {
       ...asked,
@@ -71,7 +72,7 @@ export function People({ run }: TabProps) {
       ]}
     >
       <Choice label={t("filter.show")} value={filter} options={FILTER_NAMES} onChange={setFilter} />
-      <PrimaryButton label={t("staff.invite")} onClick={() => ask(inviteForm(client, hasMail))} />
+      <PrimaryButton label={t("staff.invite")} onClick={() => ask(inviteForm(client, entrance))} />
     </SearchTable>
   );
 }

@@ -9,7 +9,7 @@ import {
   passwordPath,
 } from "@parley/client/browser";
 import { Field, Switch } from "../../../ui/form.tsx";
-import { type Asked, ShownOnce } from "./parts.tsx";
+import { type Asked, ShownOnce, type useEntrance } from "./parts.tsx";
 import { t } from "./texts.ts";
 
 type Someone = Person & Account;
@@ -36,13 +36,19 @@ function linkFor(name: string, secret: string) {
   );
 }
 
-export function inviteForm(client: ParleyClient, hasMail: boolean): Asked {
+export function inviteForm(client: ParleyClient, entrance: ReturnType<typeof useEntrance>): Asked {
+  const { mail, passwordsOff, provider = "" } = entrance ?? {};
   return {
     title: t("staff.invite"),
     fields: (
       <>
         <NameFields />
-        <Field label={t("form.optionalEmail")} name="email" inputMode="email" />
+        <Field
+          label={passwordsOff ? t("form.email") : t("form.optionalEmail")}
+          required={passwordsOff}
+          name="email"
+          inputMode="email"
+        />
         <Switch label={t("form.guest")} name="guest" />
       </>
     ),
@@ -52,7 +58,9 @@ export function inviteForm(client: ParleyClient, hasMail: boolean): Asked {
       const more = { displayName: value("name"), guest: value("guest") !== "" };
       const { created } = await client.call("createAccount", { username, email, secret, ...more });
       if (!created) throw new ParleyError("USERNAME_TAKEN", "");
-      if (!hasMail || email === "") return linkFor(username, secret);
+      if (passwordsOff && !mail)
+        return <p role="status">{t("form.byProvider", { name: username, provider })}</p>;
+      if (!mail || email === "") return linkFor(username, secret);
       await client.call("mailLink", { username });
       return <p role="status">{t("staff.mailed")}</p>;
     },

@@ -88,6 +88,7 @@ export const { english, t } = catalogue({
   "form.username": "Username",
   "form.name": "Display name",
   "form.sendLink": "Send this link to {name}. It works once, and you won't see it again.",
+  "form.byProvider": "{name} can now sign in with {provider}.",
   "form.link": "Password link",
   "form.optionalEmail": "Email address (optional)",
   "form.guest": "Guest: sees only the rooms they're added to",
