@@ -17,7 +17,8 @@ import type { Report } from "./part.ts";
 const PER_SECOND = 100;
 const SLICE_MS = 200;
 const WARM_UP_MS = 20_000;
-const USUAL_MS = 8_000;
+/** About as long as the upload, so that both tails have the same chance of a rare pause. */
+const USUAL_MS = 80_000;
 const MIB = LIMITS.clusterFileBytesMax / 2 ** 20;
 
 export async function files({ program, rounds }: Options): Promise<Report> {

@@ -200,6 +200,14 @@ export function lengthDelimitedField(fieldNumber: number, content: Uint8Array): 
   return envelope(0, fieldNumber, content);
 }
 
+/** What stands before the content of such a field, for those who join the two later. */
+export function fieldHead(fieldNumber: number, length: number): Uint8Array {
+  const tag = fieldNumber * 8 + 2;
+  const bytes = allocate(varintLength(tag) + varintLength(length));
+  writeVarint(bytes, writeVarint(bytes, 0, tag), length);
+  return bytes;
+}
+
 /** An Event or a Reply: `id` as field 1 unless it is 0, then one length-delimited field. */
 export function envelope(id: number, fieldNumber: number, content: Uint8Array): Uint8Array {
   const tag = fieldNumber * 8 + 2;
@@ -230,9 +238,14 @@ export function joinBytes(parts: readonly Uint8Array[], fieldNumber = 0, value =
 
 const HEAD_BYTES = 5;
 
+export function frameHead(length: number, spareBytes = 0): Uint8Array {
+  const bytes = allocate(HEAD_BYTES + spareBytes);
+  for (let at = HEAD_BYTES - 1, rest = length; rest > 0; rest >>>= 8) bytes[at--] = rest;
+  return bytes;
+}
+
 export function framed(frame: Uint8Array): Uint8Array {
-  const bytes = allocate(HEAD_BYTES + frame.length);
-  for (let at = HEAD_BYTES - 1, rest = frame.length; rest > 0; rest >>>= 8) bytes[at--] = rest;
+  const bytes = frameHead(frame.length, frame.length);
   bytes.set(frame, HEAD_BYTES);
   return bytes;
 }

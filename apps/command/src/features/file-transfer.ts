@@ -4,6 +4,7 @@ import { createHash, randomUUID } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { mkdir, open, rename, rm, stat, writeFile } from "node:fs/promises";
 import { join, parse } from "node:path";
+import { setFlagsFromString } from "node:v8";
 import { type Attachment, fileNameOf, type ParleyClient } from "@parley/client";
 import {
   contentOf,
@@ -95,6 +96,8 @@ export async function uploadPath(
       options,
     );
   }
+  // A heap this small would be collected whole after every few MiB of pieces.
+  setFlagsFromString("--heap-growing-percent=400");
   const file = await open(path).catch(unreadable(path));
   const read = async (position: number, length: number) => {
     const { buffer, bytesRead } = await file

@@ -3,7 +3,7 @@
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import type { OutgoingLink, OutgoingLinkEvents } from "@parley/cluster";
-import { FrameReader, framed, LIMITS } from "@parley/protocol";
+import { FrameReader, framed, frameHead, LIMITS } from "@parley/protocol";
 import { type HostPort, parseAddress } from "../config/addresses.ts";
 import { PEER_PREFACE } from "../grpc/gate.ts";
 import { isOwnSocket } from "../grpc/socket-owner.ts";
@@ -16,6 +16,8 @@ export const PEER_ACCEPTED = Buffer.from("P", "latin1");
 /** Both ends send an empty frame at this interval, and give up after a few silent ones. */
 export const KEEPALIVE_MS = 2_500;
 export const SILENT_TURNS_MAX = 3;
+/** Copies of larger frames, such as the chunks of files, would cause full garbage collections. */
+const COPIED_BYTES_MAX = 16 * 1024;
 const KEEPALIVE = framed(new Uint8Array(0));
 
 type SocketEvents = Omit<OutgoingLinkEvents, "onOpen">;
@@ -61,7 +63,13 @@ export class PeerSocket implements OutgoingLink {
       this.#refusedSend = true;
       return false;
     }
-    socket.write(framed(frame));
+    if (frame.length <= COPIED_BYTES_MAX) socket.write(framed(frame));
+    else {
+      socket.cork();
+      socket.write(frameHead(frame.length));
+      socket.write(frame);
+      socket.uncork();
+    }
     return true;
   }
 

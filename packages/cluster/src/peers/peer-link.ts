@@ -3,8 +3,8 @@
 import {
   type AdmissionAnswer,
   decodeUntrusted,
+  fieldHead,
   joinBytes,
-  lengthDelimitedField,
   messageOf,
   ParleyError,
   PeerFrame,
@@ -23,7 +23,7 @@ export const GREETING_MS_MAX = 2_000;
 export const CALLED_WITHIN_MS = GREETING_MS_MAX + REDIAL_MS_MAX;
 /** A frame is a sign of life only once it is whole, so it must be quick even on a slow line. */
 const FRAME_BYTES_MAX = 256 * 1024;
-const PARTS_HELD_MAX = 64;
+const PARTS_HELD_MAX = 2 * 64;
 
 /** The answering direction carries a greeting or an error. */
 const ANSWER_BOUNDS = { bytesMax: 64 * 1024, partsMax: 1024 } as const;
@@ -34,11 +34,11 @@ export function encodeFrame(fields: Partial<PeerFrame>): Uint8Array {
   return PeerFrame.encode(messageOf(PeerFrame, fields)).finish();
 }
 
-/** The first part, and as many more as fit. */
+/** Those of the first field, and of as many more as fit. */
 function partsInFrame(parts: readonly Uint8Array[]): number {
   let bytes = 0;
-  for (let count = 0; count < parts.length; count += 1) {
-    bytes += parts[count]?.length ?? 0;
+  for (let count = 0; count < parts.length; count += 2) {
+    bytes += (parts[count]?.length ?? 0) + (parts[count + 1]?.length ?? 0);
     if (count > 0 && bytes > FRAME_BYTES_MAX) return count;
   }
   return parts.length;
@@ -71,6 +71,7 @@ export class PeerLink {
   /** Dials in a row that gave no lasting link. */
   #failures = 0;
   #upSinceMs = 0;
+  /** Two for each field, its head and its content, so that only the frame copies the content. */
   #parts: Uint8Array[] = [];
   #isUrgent = false;
   /** Identifies the callbacks of abandoned links. */
@@ -126,7 +127,7 @@ export class PeerLink {
   queue(field: number, encoded: Uint8Array, isUrgent = true): boolean {
     if (this.#state !== "up") return false;
     this.#isUrgent ||= isUrgent || this.#parts.length >= PARTS_HELD_MAX;
-    this.#parts.push(lengthDelimitedField(field, encoded));
+    this.#parts.push(fieldHead(field, encoded.length), encoded);
     return true;
   }
 

@@ -78,3 +78,12 @@ test("a term is read also where those before it are large", async () => {
   expect(cache.term(20)).toBe(1);
   expect(loads).toEqual([1, 20]);
 });
+
+test("large entries leave memory early, but not what a follower needs next", async () => {
+  const { cache } = await world();
+  cache.release(COUNT);
+  expect(cache.term(COUNT - 5)).toBe(1);
+  cache.append([1, 2, 3].map((at) => ({ ...entry(COUNT + at), data: new Uint8Array(2 ** 20) })));
+  cache.release(COUNT + 3);
+  expect([1, 2, 3].map((at) => cache.term(COUNT + at))).toEqual(["unavailable", 1, 1]);
+});

@@ -19,6 +19,8 @@ const CHUNK_BYTES_MAX = 1024 * 1024;
 const CHUNKS_MAX = 8;
 /** Applied entries kept in memory, for followers that are a little behind. */
 const HISTORY_ENTRIES = 512;
+/** Large entries go sooner. Once they have left the young heap, only a full collection frees them. */
+const HISTORY_BYTES = 512 * 1024;
 
 export interface LogCacheEvents {
   /** Entries that were "unavailable" have arrived. */
@@ -51,7 +53,7 @@ export class LogCache implements Storage {
   #compactingTo = 0;
 
   /** #window[#start + i] is the entry at index #first + i. */
-  #window: Entry[] = [];
+  #window: (Entry | undefined)[] = [];
   #start = 0;
   #first = 1;
   #lastIndex = 0;
@@ -202,7 +204,7 @@ export class LogCache implements Storage {
   }
 
   canRelease(index: number): boolean {
-    return this.#first < index - HISTORY_ENTRIES;
+    return this.#first < index - (this.#bytes > HISTORY_BYTES ? 1 : HISTORY_ENTRIES);
   }
 
   /** Lets go of what is well before `index`: keeping it costs time in the garbage collector. */
@@ -222,6 +224,7 @@ export class LogCache implements Storage {
     const entry = this.#window[this.#start];
     if (entry !== undefined) {
       this.#bytes -= entryBytes(entry);
+      this.#window[this.#start] = undefined;
       this.#start += 1;
     }
     this.#first += 1;
@@ -243,7 +246,8 @@ export class LogCache implements Storage {
   #truncate(from: number): void {
     this.#chunks = this.#chunks.filter((chunk) => chunk.first + chunk.entries.length <= from);
     const keep = Math.max(0, from - this.#first);
-    for (const entry of this.#window.splice(this.#start + keep)) this.#bytes -= entryBytes(entry);
+    for (const entry of this.#window.splice(this.#start + keep))
+      this.#bytes -= entry ? entryBytes(entry) : 0;
     if (from < this.#first) this.#first = from;
   }
 

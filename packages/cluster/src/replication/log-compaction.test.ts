@@ -14,12 +14,13 @@ interface Needs {
   readonly neededFrom?: number;
   readonly dataFloor?: number;
   readonly durableApplied?: number;
+  readonly logBytesMax?: number;
 }
 
-/** Where a log of so many entries begins after a look at it, all of them applied. */
+/** Where a log of so many entries begins after some looks at it, all of them applied. */
 async function compactedTo(logEntriesMax: number, needs: Needs): Promise<number> {
   const { damagedIndex = 0, neededFrom = Number.POSITIVE_INFINITY } = needs;
-  const { dataFloor = NO_LIMIT, durableApplied = LAST } = needs;
+  const { dataFloor = NO_LIMIT, durableApplied = LAST, logBytesMax = 1e9 } = needs;
   let compactedIndex = 0;
   const cache = {
     damagedIndex,
@@ -36,15 +37,17 @@ async function compactedTo(logEntriesMax: number, needs: Needs): Promise<number>
   const ports = {
     clock: { monotonicMs: () => 0 },
     logger: SILENT,
-    logStore: { sizeBytes: async () => 100 * LAST, noteAge: async () => {} },
+    logStore: { sizeBytes: async () => 100 * (LAST - compactedIndex), noteAge: async () => {} },
     store: { durableApplied, checkpoint: async () => durableApplied },
   };
-  const tuning = { ...CLUSTER_TUNING, logEntriesMax, logTailEntries: 100 };
+  const tuning = { ...CLUSTER_TUNING, logEntriesMax, logBytesMax, logTailEntries: 100 };
   const raft = { dataFloor, status: () => ({ progress: new Map() }) };
   const snapshotCache = { neededFrom, largestBytes: 0 };
   const compaction = new LogCompaction(fakeNode({ cache, tuning, ports, raft, snapshotCache }));
-  compaction.check(LAST);
-  await new Promise((resolve) => setImmediate(resolve));
+  for (let look = 0; look < 4; look += 1) {
+    compaction.check(LAST);
+    await new Promise((resolve) => setImmediate(resolve));
+  }
   return compactedIndex;
 }
 
@@ -54,6 +57,10 @@ test("a long log goes up to its tail, but not past what a follower needs, the da
   expect(await compactedTo(500, { neededFrom: 300 })).toBe(299);
   expect(await compactedTo(500, { dataFloor: 200 })).toBe(200);
   expect(await compactedTo(500, { durableApplied: 150 })).toBe(150);
+});
+
+test("a large log keeps its tail too", async () => {
+  expect(await compactedTo(10_000, { logBytesMax: 80_000 })).toBe(900);
 });
 
 test("a damaged entry goes with all before it, whoever needs them, and nothing after it", async () => {

@@ -136,6 +136,8 @@ export class LogCompaction {
     const index = Math.min(target, durable);
     if (index <= from || !(await cache.compact(index, this.dataFloor ?? 0))) return false;
     this.truncations += 1;
+    // By the old size, the tail would seem too long again.
+    this.sizeBytes = await ports.logStore.sizeBytes();
     logger.info({ from, to: cache.compactedIndex }, "the log was compacted");
     return true;
   }

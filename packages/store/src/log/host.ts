@@ -27,7 +27,7 @@ export interface LogHost {
   removeRaftFile(dbPath: string): void;
   /** A random number from 1 to 2³² - 1. */
   salt(): number;
-  /** Runs `action` once the calls that wait have been answered. */
+  /** Runs `action` after a pause, which leaves the thread and the disk to others. */
   soon(action: () => void): void;
 }
 

@@ -45,6 +45,8 @@ export function logThread(host: LogHost, dbPath: string) {
     },
     /** Of the usual size, or larger if `sectors` need that. */
     createSegment(number: number, sectors: number) {
+      // However fast the log is written, what is compacted goes as fast (P11).
+      erase();
       const segment = createSegment(host, dbPath, number, Math.max(host.segmentSectors, sectors));
       opened(saved, dbPath).save({ segment: number });
       return segment;

@@ -176,6 +176,7 @@ function zeroUpTo(file: DiskFile, end: number): void {
     const zeros = PAGE.subarray(at % PAGE.length).subarray(0, found.length - at);
     if (Buffer.compare(found.subarray(at, at + zeros.length), zeros) !== 0) file.write(at, zeros);
     at += zeros.length;
+    if (at % SYNC_BYTES === 0) file.sync();
   }
   file.sync();
 }

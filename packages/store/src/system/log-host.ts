@@ -16,6 +16,9 @@ import { asWiped, LAYOUT, RaftFile } from "../log/raft-file.ts";
 import { preparePlace, unusable } from "../place.ts";
 import { convertOldLog } from "../releases/0.1.0/convert.ts";
 
+/** Erasing a whole compacted log in one go would hold up every write for seconds. */
+const PAUSE_MS = 500;
+
 export const systemHost: LogHost = {
   disk: systemDisk,
   get bootId() {
@@ -29,7 +32,7 @@ export const systemHost: LogHost = {
   openRaftFile,
   removeRaftFile: removeWithSidecars,
   salt: () => randomInt(1, 2 ** 32),
-  soon: (action) => void setImmediate(action),
+  soon: (action) => void setTimeout(action, PAUSE_MS).unref(),
 };
 
 function openRaftFile(dbPath: string): RowFile {
