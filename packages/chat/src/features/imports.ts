@@ -70,7 +70,8 @@ const SEAL_KEY_BYTES = 32;
 const PUBLIC_ROOM = ROOMS.where("visibility = 1 AND deleted = 0 AND name_key = ?");
 const IMPORTED_MEMBERS = scalar<string>(
   `SELECT username FROM members JOIN accounts ON accounts.id = account_id
-   WHERE room_id = ? AND role > 0 AND deactivated = 0 AND account_id IN (SELECT id FROM imported)`,
+   WHERE room_id = ? AND role > 0 AND deactivated = 0
+     AND EXISTS (SELECT 1 FROM imported WHERE imported.id = account_id)`,
 );
 const BY_OWNER = { by: "owner", action: "import" } as const;
 const IMPORTING = { ...BY_OWNER, since: STATE_VERSION_0_3_0, retryKey: everyField };
