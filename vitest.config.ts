@@ -5,6 +5,7 @@ import { defineConfig } from "vitest/config";
 import { LongestFirst } from "./tests/harness/file-order.ts";
 
 const NODE_MODULES = "**/node_modules/**";
+const PROGRAMS = ["apps/{command,dev,parley,server}/src/**/*.test.ts", "tests/**/*.test.ts"];
 const BROWSER = "tests/browser/**/*.test.ts";
 /** They run whole simulated clusters, mostly in processes of their own. */
 const WORLDS = "packages/sim/test/{determinism,mutants,seeds}.test.ts";
@@ -24,21 +25,26 @@ const WITH_BROWSER = {
 // Storage threads load the sources anew in each test, which takes twice as long without a cache.
 process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, "node_modules/.cache/parley-tests");
 
-/** The test files that the soak leaves out, because it would change nothing in them. */
-function filesWithoutRepetitions(): string[] {
+function filesWhose(patterns: string[], isWanted: (source: string) => boolean): string[] {
   const cwd = import.meta.dirname;
-  const options = { cwd, exclude: [NODE_MODULES] };
-  return globSync("{apps,bench,packages,tests}/**/*.test.{ts,tsx}", options).filter(
-    (file) => !/from "(fast-check|.*\/soak\.ts)"/.test(readFileSync(join(cwd, file), "utf8")),
-  );
+  const files = globSync(patterns, { cwd, exclude: [NODE_MODULES] });
+  return files.filter((file) => isWanted(readFileSync(join(cwd, file), "utf8")));
 }
+
+/** The soak leaves these out, because it would change nothing in them. */
+const hasNoRepetitions = (source: string) => !/from "(fast-check|.*\/soak\.ts)"/.test(source);
+const mocksNoModule = (source: string) => !source.includes("vi.mock(");
 
 export default defineConfig(({ mode }) => {
   const exclude = [NODE_MODULES];
   if (mode === "soak") {
     process.env.PARLEY_SOAK = "1";
-    exclude.push(...filesWithoutRepetitions());
+    exclude.push(
+      ...filesWhose(["{apps,bench,packages,tests}/**/*.test.{ts,tsx}"], hasNoRepetitions),
+    );
   }
+  // Loading the program anew would take longer than most quick tests do.
+  const sharing = mode === "quick" ? filesWhose(PROGRAMS, mocksNoModule) : [];
   return {
     test: {
       tags: [
@@ -74,14 +80,18 @@ export default defineConfig(({ mode }) => {
         {
           test: {
             name: "processes",
-            include: [
-              "apps/{command,dev,parley,server}/src/**/*.test.ts",
-              PLATFORM,
-              "tests/**/*.test.ts",
-              WORLDS,
-            ],
-            exclude: [...exclude, BROWSER, ...ALONE],
+            include: [...PROGRAMS, PLATFORM, WORLDS],
+            exclude: [...exclude, BROWSER, ...ALONE, ...sharing],
             setupFiles: BRIEF_PROPERTIES,
+          },
+        },
+        {
+          test: {
+            name: "programs",
+            include: sharing,
+            exclude: [...exclude, BROWSER, ...ALONE],
+            setupFiles: [BRIEF_PROPERTIES, "tests/harness/leave-no-trace.ts"],
+            isolate: false,
           },
         },
         {

@@ -228,6 +228,7 @@ describe("snapshots of the chat file", () => {
       writers: 2,
       subscribers: 1,
       rooms: 2,
+      pauseMs: 40,
     });
     crowd = talkers;
     await until(() => talkers.acknowledged.length > 300, "some messages");

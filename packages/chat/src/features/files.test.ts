@@ -25,6 +25,7 @@ import {
 } from "../../test/commands.ts";
 import { HOUR_MS, World } from "../../test/world.ts";
 import type { Actor } from "../actor.ts";
+import { onePer } from "../collections.ts";
 
 const CHUNK = LIMITS.fileChunkBytesMax;
 const NO_PREVIEW: Uint8Array = new Uint8Array(0);
@@ -67,6 +68,9 @@ function pair() {
   const roomId = world.room(anna, "General");
   world.ok(joinRoomCommand({ roomId, requestId: world.id() }, bob));
   world.upgrade();
+  const hashOf = onePer(
+    (all: Uint8Array) => new Uint8Array(createHash("sha256").update(all).digest()),
+  );
   const part = (
     actor: Actor,
     id: string,
@@ -80,7 +84,7 @@ function pair() {
         clientFileId: id,
         name: `${id}.bin`,
         size: all.length,
-        sha256: new Uint8Array(createHash("sha256").update(all).digest()),
+        sha256: hashOf(all),
         offset: from,
         data: all.subarray(from, to),
         preview,
