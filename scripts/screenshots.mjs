@@ -107,6 +107,7 @@ async function arrive(name, id, options = {}) {
 
 /** As WebP, which is half the size. The packages carry these pictures. */
 async function shot(page, name) {
+  await page.locator(".notice-link").waitFor({ state: "detached" });
   const png = (await page.screenshot()).toString("base64");
   const url = await drawing.evaluate(async (base64) => {
     const picture = Object.assign(new Image(), { src: `data:image/png;base64,${base64}` });
@@ -122,12 +123,13 @@ async function shot(page, name) {
 try {
   const ada = await arrive("ada", 1);
   const ben = await arrive("ben", 2, { colorScheme: "dark" });
-  const cleo = await arrive("cleo", 3, { viewport: { width: 390, height: 760 } });
+  const cleo = await arrive("cleo", 3);
   await createRoom(ada, "observatory", "The comet, the telescope, the weather");
   const others = ["harbour", "kitchen", "release 4.2"];
   for (const name of others) await createRoom(ben, name, "");
   for (const name of others) await joinRoom(ada, name);
   for (const page of [ben, cleo]) await joinRoom(page, "observatory");
+  await cleo.setViewportSize({ width: 390, height: 760 });
   await click(ben, "Set a status");
   await ben.getByRole("button", { name: "Working remotely" }).click();
   await click(ben, "Save");
