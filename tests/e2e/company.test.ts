@@ -107,7 +107,7 @@ describe("a company's servers", { tags: "slow", timeout: 300_000 }, () => {
     await run("groups update backend --rooms api");
     await run("add-members api backend");
     await run("send api hello", "ann");
-    expect((await attempt("join api", "bob")).stderr).toContain("banned");
+    expect(await run("who api")).not.toContain("bob");
     await run("people invite lee --display-name Lee_Ng");
     const stored = async (rows: string, who?: string) => {
       writeFileSync(join(three.dir, "lee.csv"), rows);

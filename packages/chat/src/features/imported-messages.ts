@@ -1,7 +1,6 @@
 // The messages of an import. Each is a command of its own, which names the one before it in its
 // room. So whatever a change of leader loses, sending all of them again keeps their order.
 import {
-  AttachmentList,
   encode,
   ImportedKind,
   type ImportedMessage,
@@ -12,8 +11,6 @@ import {
   Message,
   messageOf,
   ParleyError,
-  type Reaction,
-  ReactionList,
   RecordActCommand,
   ThreadSummary,
 } from "@parley/protocol";
@@ -31,34 +28,25 @@ import {
 } from "../checks.ts";
 import type { Feature } from "../feature.ts";
 import { logged, served } from "../operation.ts";
-import { scalar } from "../sql/database.ts";
 import type { Membership } from "../state/access.ts";
 import type { ApplyContext } from "../state/context.ts";
 import { messageEvent, messageView } from "../state/messages.ts";
-import {
-  IMPORTED_MARK,
-  isImported,
-  type MessageRow,
-  type RoomRow,
-  SENDERS,
-} from "../state/tables.ts";
+import { isImported, type MessageRow, type RoomRow, SENDERS } from "../state/tables.ts";
 import { authorName } from "../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../state-version.ts";
 import { checkLine, LINES } from "../text.ts";
 import { eraseMessages } from "./editing.ts";
-import { BY_CLIENT_ID, FILES, fileStoreOf } from "./file-store.ts";
 import { checkFileIds } from "./files.ts";
 import {
   checkMessageKey,
   clientIdOf,
   IMPORTED,
-  importedAs,
   importedMessagesOf,
   wasImported,
 } from "./import-store.ts";
+import { withFiles, withReactions } from "./imported-extras.ts";
 import { checkBody, storedBody, storeMessage } from "./messages.ts";
 import { checkContent, orNull } from "./posts.ts";
-import { REACTIONS } from "./reactions.ts";
 import { FOLLOWS, markThreadRead, summaryWith } from "./threads.ts";
 import { readMarkerEvent, repliesUpTo, unreadInRoom } from "./unread-counts.ts";
 
@@ -68,10 +56,6 @@ const {
   IMPORTED_KIND_MISSING_ROOT: MISSING_ROOT,
 } = ImportedKind;
 
-/** One revision brings many reactions. They are numbered from here, before all others. */
-const REACTION_ID_MIN = -(2 ** 48);
-const LAST_REACTION_ID = scalar<number | null>("SELECT max(id) FROM reactions WHERE id < 0");
-const REACTED = scalar("SELECT account_id FROM reactions WHERE message_id = ? AND emoji = ?");
 const FOLLOWED = FOLLOWS.where(
   "account_id = ? AND room_id = ? AND following = 1 ORDER BY thread_root_seq",
 );
@@ -306,66 +290,6 @@ function eraseFrom(context: ApplyContext, room: RoomRow, key: string, first: num
   }
   eraseMessages(context, room, rows);
   return rows.length > 0;
-}
-
-/** Adds those that are new, as far as they fit. Returns the ReactionList. */
-function withReactions(
-  { db, state }: ApplyContext,
-  row: Pick<MessageRow, "id" | "reactions">,
-  given: readonly Reaction[],
-) {
-  if (given.length === 0) return row.reactions;
-  const { reactions } = ReactionList.decode(row.reactions ?? NO_BYTES);
-  const lastId = db.get(LAST_REACTION_ID) ?? REACTION_ID_MIN;
-  const idMax = reactions.reduce(
-    (max, { count }) => max - count,
-    lastId + LIMITS.reactionsPerMessageMax,
-  );
-  let id = lastId;
-  for (const { emoji, accountIds } of given) {
-    const known = reactions.find((one) => one.emoji === emoji);
-    if (!known && reactions.length >= LIMITS.emojiPerMessageMax) continue;
-    const reaction = known ?? { emoji, count: 0, accountIds: [] };
-    const before = new Set(known && db.all(REACTED, row.id, emoji));
-    for (const accountId of new Set(accountIds)) {
-      if (before.has(accountId) || !state.account(accountId) || id >= idMax) continue;
-      id += 1;
-      db.insert(REACTIONS, { id, messageId: row.id, emoji, accountId });
-      reaction.count += 1;
-      if (reaction.count === 1) reactions.push(reaction);
-      if (reaction.count <= LIMITS.reactionAccountsShownMax) reaction.accountIds.push(accountId);
-    }
-  }
-  return id === lastId ? row.reactions : ReactionList.encode({ reactions }).finish();
-}
-
-/** Hands the caller's finished uploads to the author. Returns the AttachmentList. */
-function withFiles(
-  context: ApplyContext,
-  row: Pick<MessageRow, "id" | "roomId" | "authorId" | "deleted" | "attachments">,
-  keys: readonly string[],
-): Uint8Array | null {
-  if (keys.length === 0) return row.attachments;
-  const { state, db, caller } = context;
-  const { attachments } = AttachmentList.decode(row.attachments ?? NO_BYTES);
-  const { length } = attachments;
-  for (const sourceKey of keys) {
-    const file = db.get(BY_CLIENT_ID, caller.accountId, sourceKey);
-    if (file?.roomId !== 0 || file.dropped || file.received !== file.size) continue;
-    const { id, name, size, sha256, preview } = file;
-    const isNew = importedAs(state, sourceKey) === 0;
-    if (isNew) db.insert(IMPORTED, { sourceKey, id });
-    if (!isNew || row.deleted || attachments.length >= LIMITS.filesPerMessageMax) {
-      fileStoreOf(state).drop(context, [file]);
-      continue;
-    }
-    const owned = { accountId: row.authorId, clientFileId: `${IMPORTED_MARK}${id}` };
-    db.update(FILES, file, { ...owned, roomId: row.roomId, messageId: row.id });
-    attachments.push({ fileId: id, name, size, sha256, previewSize: preview?.length ?? 0 });
-  }
-  return attachments.length === length
-    ? row.attachments
-    : AttachmentList.encode({ attachments }).finish();
 }
 
 const markImportRead = logged("markImportRead", ImportOutcome, {

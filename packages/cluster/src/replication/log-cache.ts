@@ -19,7 +19,7 @@ const CHUNK_BYTES_MAX = 1024 * 1024;
 const CHUNKS_MAX = 8;
 /** Applied entries kept in memory, for followers that are a little behind. */
 const HISTORY_ENTRIES = 512;
-/** Large entries go sooner. Once they have left the young heap, only a full collection frees them. */
+/** Large entries go sooner. Outside the young heap, only a full collection frees them. */
 const HISTORY_BYTES = 512 * 1024;
 
 export interface LogCacheEvents {
