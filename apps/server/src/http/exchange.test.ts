@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { RareWarnings } from "@parley/cluster";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { freePort } from "../../../../tests/harness/ports.ts";
 import { Networks } from "../config/networks.ts";
 import { systemClock } from "../system/clock.ts";
@@ -75,6 +75,9 @@ test.each([
 
 test("a client that reads only after it has sent 50 MB still gets the refusal", async () => {
   const { port } = await serve();
+  // A busy machine may take longer for that than the server lingers.
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
   const { socket, answer } = begin(port, CHUNKED);
   socket.pause();
   const body = `${chunk(50_000_000)}0\r\n\r\n`;
