@@ -380,6 +380,8 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     await ann("importPerson", { key: "p" });
     await ann("beginExport", { everything: true });
     await root("importPerson", { key: "p", accountId: UNKNOWN });
+    for (const ask of [root, ann])
+      await ask("reassignImported", { accountId: UNKNOWN, receiverId: UNKNOWN + 1 });
     await root("importRoom", { key: "d", visibility: 3, accountIds: [UNKNOWN] });
     const { accountId } = await asRoot("importPerson", { key: "p" });
     await withLimitsReached(() =>

@@ -9,10 +9,17 @@ export function roomCopyId(replyClientMessageId: string): string {
   return replyClientMessageId + SUFFIX;
 }
 
+/** Ends the key of an imported copy; see ImportedMessage. */
+export const IMPORTED_COPY_SUFFIX = "+00";
+
 /** Whether the message repeats a reply in the thread of its `replyToSeq`. */
 export function isRoomCopy(
   message: Pick<Message, "replyToSeq" | "threadRootSeq" | "clientMessageId">,
 ): boolean {
   const { replyToSeq, threadRootSeq, clientMessageId } = message;
-  return replyToSeq > 0 && threadRootSeq === 0 && clientMessageId.endsWith(SUFFIX);
+  if (replyToSeq === 0 || threadRootSeq > 0) return false;
+  const isImported = clientMessageId.startsWith("\t");
+  return isImported
+    ? clientMessageId.includes(`${IMPORTED_COPY_SUFFIX} `)
+    : clientMessageId.endsWith(SUFFIX);
 }

@@ -15,6 +15,8 @@ export const COVERAGE = [
   "admin-acts",
   "messages-imported",
   "messages-exported",
+  "imports-undone",
+  "histories-reassigned",
   "logins",
   "logins-refused",
   "malformed-frames-sent",

@@ -87,6 +87,8 @@ export const englishProblems = {
   edited: "This message changed while you were editing. Check it and try again.",
   sessionGone: "That session has already ended.",
   usernameTaken: "That username is taken.",
+  usernameImported:
+    "An imported account has that username. If it's yours, ask the owner for your own invitation, so that you keep your history.",
   usernameLikeAnother: "That username is too similar to one that's taken.",
   roomNameTaken: "A public room with that name already exists. Join it or pick another name.",
   lastOwner: "Every room needs an owner. Make someone else an owner first.",

@@ -121,7 +121,11 @@ export const PROBLEMS: Readonly<
   APP_UNAVAILABLE: "appAway",
   VERSION_CONFLICT: "edited",
   SESSION_NOT_FOUND: "sessionGone",
-  USERNAME_TAKEN: { other: "usernameTaken", look_alikes: "usernameLikeAnother" },
+  USERNAME_TAKEN: {
+    other: "usernameTaken",
+    look_alikes: "usernameLikeAnother",
+    imported_account: "usernameImported",
+  },
   ROOM_NAME_TAKEN: "roomNameTaken",
   ALREADY_A_MEMBER: { other: "areIn", account: "isIn" },
   LAST_OWNER: { other: "lastOwner", instance: "lastInstanceOwner" },

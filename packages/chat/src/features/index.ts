@@ -38,8 +38,11 @@ import { SIGN_ON_FEATURE } from "./identity/single-sign-on.ts";
 import { STATUS_FEATURE } from "./identity/status.ts";
 import { USER_GROUPS_FEATURE } from "./identity/user-groups.ts";
 import { EXPORTS_FEATURE } from "./import-export/exports.ts";
+import { FIND_IMPORTED_FEATURE } from "./import-export/find-imported.ts";
 import { IMPORTED_MESSAGES_FEATURE } from "./import-export/imported-messages.ts";
 import { IMPORTS_FEATURE } from "./import-export/imports.ts";
+import { REASSIGN_FEATURE } from "./import-export/reassign.ts";
+import { UNDO_IMPORTS_FEATURE } from "./import-export/undo.ts";
 import { EDITING_FEATURE } from "./messages/editing.ts";
 import { EMOJI_FEATURE } from "./messages/emoji.ts";
 import { DATES_FEATURE } from "./messages/jump-to-date.ts";
@@ -141,6 +144,9 @@ const LISTED: readonly Feature[] = [
   EMOJI_FEATURE,
   IMPORTS_FEATURE,
   IMPORTED_MESSAGES_FEATURE,
+  FIND_IMPORTED_FEATURE,
+  REASSIGN_FEATURE,
+  UNDO_IMPORTS_FEATURE,
   EXPORTS_FEATURE,
   EPOCHS_FEATURE,
   CREDENTIALS_FEATURE,

@@ -17,6 +17,10 @@ export const letsGuestsManage = isOf030;
 export const forgetsAdmins = isOf030;
 /** A thread took no replies once its first message had expired. */
 export const closesExpiredThreads = isOf030;
+/** A message kept only the ids of its mentions, and not the names that it used for them. */
+export const forgetsMentionedNames = isOf030;
+/** An import merged no rooms, brought no previews, and took any text that differed. */
+export const importsAsIn030 = isOf030;
 /** Its nodes accept tickets and ephemeral messages only with `nestedHashSeal`. */
 export const knowsNoHmac = isOf030;
 

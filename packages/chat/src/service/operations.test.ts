@@ -270,11 +270,16 @@ async function runCompany(say: Ask, secret: string): Promise<void> {
   await say("bob", "listPeople", { text: "bob" });
   await say("bob", "listAudit", { text: "nothing" });
   await say("bob", "deleteUserGroup", { groupId });
-  await say("ann", "importPerson", { key: "p" });
+  const elder = await say("ann", "importPerson", { key: "p" });
+  const heir = await say("ann", "importPerson", { key: "q" });
   const past = await say("ann", "importRoom", { key: "r", visibility: ROOM_VISIBILITY_PRIVATE });
   await say("ann", "importMembers", { roomId: past.roomId });
   await say("ann", "importMessages", {});
+  await say("ann", "importFollowers", { roomId: past.roomId });
   await say("ann", "findImported", {});
+  await say("ann", "reassignImported", { accountId: elder.accountId, receiverId: heir.accountId });
+  await say("ann", "previewUndoImports", {});
+  await say("ann", "undoImports", {});
   const { exportId } = await say("ann", "beginExport", {});
   for (const name of ["exportPeople", "exportRooms", "exportMessages", "endExport"] as const)
     await say("ann", name, { exportId });

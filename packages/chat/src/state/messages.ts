@@ -177,6 +177,7 @@ export function messageView(row: MessageRow, author: string): Message {
     card: row.card === null ? undefined : Card.decode(row.card),
     previews: row.previews?.length ? LinkPreviews.decode(row.previews) : undefined,
     imported: isImported(row) || undefined,
+    mentionedAs: mentions.names,
   };
 }
 

@@ -8,7 +8,7 @@ export const EXEMPT: Readonly<Record<string, string>> = {
     reviewAccess findMessageAt listEmoji getEmoji exportPeople exportRooms exportMessages
     getFileLink listFiles download listInvites listLater getLinkPreviews listMembers suggestPeople
     checkMentions getNotifications listPins getProfileDetails getPush getRetention previewRetention
-    listLegalHolds listRoomEvents listRooms listSaved listSeen
+    previewUndoImports listLegalHolds listRoomEvents listRooms listSaved listSeen
     search getSidebar listSessions beginSignOn
     testSignOn getTeam thread unread listUserGroups listUserGroupMembers`,
   "It changes only what the caller's own account shows or prefers.": `
@@ -30,7 +30,7 @@ export const EXEMPT: Readonly<Record<string, string>> = {
   "It gives content to a sign-in, and ends with that.": `
     setPush beginExport endExport`,
   "Only the owner, who is trusted, may call it.": `
-    importRoom importMembers importMessages`,
+    importRoom importMembers importMessages importFollowers reassignImported undoImports`,
   "It decides what is erased, which packages/node/src/retention-job.test.ts checks (P15).": `
     setRetention`,
 };

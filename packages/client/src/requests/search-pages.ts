@@ -15,6 +15,8 @@ export interface SearchFields {
   readonly fileNames?: boolean | undefined;
   /** Reads `on:`, `is:thread` and typographic quotation marks, which are otherwise plain text. */
   readonly lenient?: boolean | undefined;
+  /** Orders imported messages by their original dates. */
+  readonly byDate?: boolean | undefined;
 }
 
 type Page = Pick<RequestOf<"search">, keyof SearchFields>;
@@ -28,8 +30,8 @@ export async function searchOn(
   fields: SearchFields,
 ): Promise<CallResult<"search">> {
   const { query, pageSize = 0, pageToken = "" } = fields;
-  const { publicRooms = false, fileNames = false, lenient = false } = fields;
-  const request = { query, pageSize, publicRooms, fileNames, lenient };
+  const { publicRooms = false, fileNames = false, lenient = false, byDate = false } = fields;
+  const request = { query, pageSize, publicRooms, fileNames, lenient, byDate };
   let page = await ask({ ...request, pageToken });
   for (let pages = 1; pages < EMPTY_PAGES_MAX; pages += 1) {
     if (page.hits.length > 0 || page.nextPageToken === "") break;

@@ -72,6 +72,21 @@ export function whoIs<Person>(
   return undefined;
 }
 
+interface Mentioning {
+  readonly mentions: readonly number[];
+  readonly mentionedAs?: { readonly names: readonly string[] } | undefined;
+}
+
+/** The ids of a message's people by folded name. The names at its sending outrank today's. */
+export function mentionedByName(
+  { mentions, mentionedAs }: Mentioning,
+  usernameOf: (id: number) => string,
+): Map<string, number> {
+  const ids = new Map(mentions.map((id) => [foldName(usernameOf(id)), id]));
+  for (const [at, name] of mentionedAs?.names.entries() ?? []) ids.set(name, mentions[at] ?? 0);
+  return ids;
+}
+
 /** Whether `text` begins with the whole of `name`, in any case. A display name may have spaces. */
 export function beginsWithName(text: string, name: string): boolean {
   if (name === "" || foldName(text.slice(0, name.length)) !== foldName(name)) return false;

@@ -10,6 +10,7 @@ import { Company } from "../checkers/administration/roles-and-audit.ts";
 import { APP_AT_LEAST_ONCE, AppEvents } from "../checkers/apps/app-events.ts";
 import { AT_LEAST_ONCE } from "../checkers/cluster/deliveries.ts";
 import { ONCE_A_PERIOD } from "../checkers/cluster/job-schedule.ts";
+import { Corrections } from "../checkers/import-export/corrections.ts";
 import { Imports } from "../checkers/import-export/imports.ts";
 import { LATER_ONCE, Later } from "../checkers/messages/scheduled.ts";
 import { Pushes } from "../checkers/notifications/pushes.ts";
@@ -102,6 +103,7 @@ export class Jobs {
       this.#expiry,
       new Company(report, coverage),
       this.#imports,
+      new Corrections(report, coverage),
     );
   }
 

@@ -353,6 +353,34 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     worlds: FAILOVERS,
   },
   {
+    name: "undo-leaves-messages",
+    what: "undoing an import frees the keys in a room that stays, but leaves its messages",
+    edits: [
+      {
+        file: "packages/chat/src/features/import-export/undo.ts",
+        search: "rows.filter(({ deleted }) => !deleted)",
+        replacement: "[]",
+      },
+    ],
+    caughtBy: ["corrections of imports"],
+    seedsMax: 4,
+    worlds: FAILOVERS,
+  },
+  {
+    name: "reassign-skips-replies",
+    what: "reassigning a history leaves its replies with the imported account",
+    edits: [
+      {
+        file: "packages/chat/src/features/import-export/reassign-messages.ts",
+        search: "row.authorId === accountId && !row.deleted",
+        replacement: "row.authorId === accountId && !row.deleted && row.threadRootSeq === 0",
+      },
+    ],
+    caughtBy: ["corrections of imports"],
+    seedsMax: 4,
+    worlds: FAILOVERS,
+  },
+  {
     name: "export-shows-later-edits",
     what: "an export shows messages as they are when it gets to them",
     edits: [

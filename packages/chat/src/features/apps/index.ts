@@ -12,4 +12,4 @@ export {
   roomForBot,
   type Stamp,
 } from "./post-reads.ts";
-export { checkContent, orNull } from "./posts.ts";
+export { checkCard, orNull } from "./posts.ts";

@@ -164,10 +164,15 @@ function checkCardBytes({ length }: Uint8Array): void {
   if (length > max) throw tooLarge(`A card can be at most ${max} bytes.`, "message", max);
 }
 
-export function checkContent({ card: bytes, source }: Pick<PostCommand, "card" | "source">): void {
-  const { postSourceBytesMax: sourceMax, cardElementsMax: max } = LIMITS;
+export function checkContent({ card, source }: Pick<PostCommand, "card" | "source">): void {
+  const { postSourceBytesMax: sourceMax } = LIMITS;
   if (utf8Length(source) > sourceMax) throw tooLarge(`A source can be at most ${sourceMax} bytes.`);
   ensure(source.isWellFormed() && !source.includes("\0"), "The source is not valid text.");
+  checkCard(card);
+}
+
+export function checkCard(bytes: Uint8Array, isLink = isCardUrl): void {
+  const { cardElementsMax: max } = LIMITS;
   checkCardBytes(bytes);
   const card = decodeUntrusted(Card, bytes, CLIENT_FRAME_BOUNDS);
   checkLine(SENDER, card.sender, 0);
@@ -176,7 +181,7 @@ export function checkContent({ card: bytes, source }: Pick<PostCommand, "card" |
     ensure(/^(#[\da-f]{6})?$/i.test(colour), "A card's colour must look like #2eb886.");
   }
   for (const { url } of partsOf(card).flatMap((part) => [...spansOf(part), ...part.buttons])) {
-    ensure(url === "" || isCardUrl(url), "A card's link must begin with http, https or mailto.");
+    ensure(url === "" || isLink(url), "A card's link must begin with http, https or mailto.");
   }
 }
 

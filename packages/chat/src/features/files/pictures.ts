@@ -11,15 +11,14 @@ type Formats = Readonly<Record<string, typeof PNG>>;
 export const FORMATS = { "image/png": PNG, "image/jpeg": JPG, "image/webp": WEBP };
 export const NO_PICTURE = "A picture must be a PNG, JPEG or WebP file.";
 
-export function checkBytes({ length }: Uint8Array): void {
-  const { avatarBytesMax: max } = LIMITS;
+export function checkBytes({ length }: Uint8Array, max: number = LIMITS.avatarBytesMax): void {
   if (length > max) throw tooLarge(`A picture can be at most ${max / 1024} KiB.`, "avatar", max);
 }
 
 /** Throws unless the header describes a small picture. The pixels are never decoded here. */
-export function mediaTypeOf(data: Uint8Array, more: Formats = {}): string {
+export function mediaTypeOf(data: Uint8Array, more: Formats = {}, bytesMax?: number): string {
   if (data.length === 0) return "";
-  checkBytes(data);
+  checkBytes(data, bytesMax);
   const header = headerOf(data, { ...FORMATS, ...more });
   if (!header?.sides.every((side) => side > 0)) throw invalid(NO_PICTURE, "avatar");
   const { avatarSidePixelsMax: max } = LIMITS;

@@ -46,7 +46,13 @@ import {
   repeatSignIn,
   signInWithPassword,
 } from "./sign-ins.ts";
-import { checkNames, checkUsernameFree, normaliseNames, skeletonsOf } from "./usernames.ts";
+import {
+  checkNames,
+  checkNotImported,
+  checkUsernameFree,
+  normaliseNames,
+  skeletonsOf,
+} from "./usernames.ts";
 
 const {
   REGISTRATION_MODE_OPEN: OPEN,
@@ -114,6 +120,7 @@ const register = write("register", {
     const owner = state.instanceOwnerId === 0;
     // The setup token is enough for an owner, so whoever runs a closed instance can take it over.
     const invite = owner ? undefined : admit(context, command);
+    checkNotImported(context, command);
     checkUsernameFree(context, command);
     if (owner && command.notOwner) {
       throw new ParleyError(

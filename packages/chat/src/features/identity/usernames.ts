@@ -4,6 +4,7 @@ import { unlessRefused } from "../../checks.ts";
 import { CountMap, onePer } from "../../collections.ts";
 import { skeletonOf } from "../../confusables.ts";
 import type { Draft } from "../../operation.ts";
+import { isInUse } from "../../state/access.ts";
 import type { ApplyContext } from "../../state/context.ts";
 import type { ChatState } from "../../state/state.ts";
 import { STATE_VERSION_0_1_0 } from "../../state-version.ts";
@@ -16,6 +17,7 @@ import {
   validateDisplayName,
   validateUsername,
 } from "../../text.ts";
+import { wasImported } from "../shared/import-store.ts";
 import { USER_GROUP_BY_NAME } from "../shared/user-group-store.ts";
 
 /** Leaves room for a number. */
@@ -60,6 +62,24 @@ export function checkUsernameFree(
     const message = `The username ${username} looks too much like an existing one.`;
     throw new ParleyError("USERNAME_TAKEN", message, { subject: "look_alikes" });
   }
+}
+
+/** Whoever signs up under another name instead leaves their history behind. */
+export function checkNotImported(
+  { state }: ApplyContext,
+  { username, usernameKey }: Username,
+): void {
+  const holder = state.accountByKey(usernameKey);
+  if (
+    !holder ||
+    holder.bot ||
+    holder.deactivated ||
+    isInUse(holder) ||
+    !wasImported(state, holder.id)
+  )
+    return;
+  const message = `The username ${username} is taken. If that imported account is yours, ask the owner for an invitation to it.`;
+  throw new ParleyError("USERNAME_TAKEN", message, { subject: "imported_account" });
 }
 
 function isTaken({ usernameKeys, db }: ChatState, { usernameKey }: Username): boolean {

@@ -1,6 +1,8 @@
 // The pages of an export. Each is checked against what the account may see now.
 import {
+  type ExportedFollow,
   type ExportedMember,
+  type ExportedPerson,
   type ExportedRoom,
   LIMITS,
   type Message,
@@ -10,8 +12,15 @@ import { checkRank, ensure, isId, unlessRefused } from "../../checks.ts";
 import { erasedWithAccount, type Feature, impersonal } from "../../feature.ts";
 import { erasedByAge, erasedWithMessage } from "../../life-cycle.ts";
 import { everyField, read, write } from "../../operation.ts";
-import { scalar } from "../../sql/database.ts";
-import { canSeeMessage, historyFloor, isDirect, knows, readableRoom } from "../../state/access.ts";
+import { query, scalar } from "../../sql/database.ts";
+import {
+  canSeeMessage,
+  directKey,
+  historyFloor,
+  isDirect,
+  knows,
+  readableRoom,
+} from "../../state/access.ts";
 import { LAST_ID } from "../../state/catch-up.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
 import { messagesWhere } from "../../state/joins.ts";
@@ -34,15 +43,24 @@ import {
   formAt,
   runningExportsOf,
 } from "../shared/export-store.ts";
+import { originOfChat } from "../shared/import-store.ts";
 import { isHeld } from "../shared/retention-store.ts";
 
 /** A page ends after so many rows, or a little beyond so many bytes. */
 const PAGE_ROWS = 1_000;
 const PAGE_BYTES = 512 * 1024;
+const PAGE_FOLLOWS = 20_000;
 
 const PEOPLE = ACCOUNTS.where(`id > ? AND id <= ? ORDER BY id LIMIT ${PAGE_ROWS}`);
 const ALL_ROOMS = ROOMS.where("id > ? AND id <= ? ORDER BY id");
 const OF_ROOM = MEMBERS.where("room_id = ? ORDER BY account_id");
+const FOLLOWED = query(
+  `SELECT f.room_id, f.thread_root_seq FROM follows f
+   JOIN members m ON m.room_id = f.room_id AND m.account_id = f.account_id
+   WHERE f.account_id = ? AND f.following = 1 AND m.role <> 0
+     AND f.changed_revision > m.joined_revision`,
+  ([roomId, threadRootSeq]) => ({ roomId, threadRootSeq }) as ExportedFollow,
+);
 const MESSAGES_AFTER = messagesWhere("m.room_id = ? AND m.seq > ? ORDER BY m.seq");
 const REPLIES = scalar(
   `SELECT count(*) FROM messages WHERE room_id = ? AND thread_root_seq = ? AND thread_root_seq > 0
@@ -92,14 +110,20 @@ const exportPeople = read("exportPeople", {
   answer(context, asker, { exportId, after }) {
     const isAll = isOfAll(context, asker, exportId);
     const page = context.db.all(PEOPLE, after, exportId);
-    const known = page.filter((row) => knows(context, asker, row));
-    const emailOf = (id: number) => (isAll || id === asker.id ? mailboxOf(context, id).email : "");
-    return {
-      people: known.map((row) => ({ account: accountView(row), email: emailOf(row.id) })),
-      next: page[PAGE_ROWS - 1]?.id ?? 0,
-      changed: known.some((row) => row.changedRevision > exportId),
-      origin: context.db.get(PEOPLE, 0, exportId)?.createdAtMs.toString(36).toUpperCase() ?? "",
-    };
+    const people: ExportedPerson[] = [];
+    let [next, changed, followCount] = [page[PAGE_ROWS - 1]?.id ?? 0, false, 0];
+    for (const row of page.filter((one) => knows(context, asker, one))) {
+      const isOpen = isAll || row.id === asker.id;
+      const follows = isOpen ? context.db.all(FOLLOWED, row.id) : [];
+      const email = isOpen ? mailboxOf(context, row.id).email : "";
+      people.push({ account: accountView(row), email, follows });
+      changed ||= row.changedRevision > exportId;
+      followCount += follows.length;
+      if (followCount < PAGE_FOLLOWS) continue;
+      next = row.id;
+      break;
+    }
+    return { people, next, changed, origin: originOfChat(context) };
   },
 });
 
@@ -113,11 +137,13 @@ const exportRooms = read("exportRooms", {
       if (!isAll && !canSeeMessage(context, room.id, LAST_ID, asker)) continue;
       const rows = context.db.all(OF_ROOM, room.id);
       // A conversation is known by its people, also by those whose accounts are gone.
+      const people = isDirect(room) ? directKey(room).split(",").map(Number) : [];
       const listed = rows.filter(
-        (row) => row.role !== 0 || isDirect(room) || (isAll && row.banned),
+        (row) => row.role !== 0 || people.includes(row.accountId) || (isAll && row.banned),
       );
       const members = listed.map((row) => memberView(room, row));
-      rooms.push({ room: roomView(room, undefined, undefined), members });
+      const hold = (isAll && isHeld(context, room.id)) || undefined;
+      rooms.push({ room: roomView(room, undefined, undefined), members, hold });
       changed ||=
         room.infoRevision > exportId || rows.some((row) => row.changedRevision > exportId);
       rowCount += 1 + rows.length;

@@ -1,17 +1,63 @@
-// The reactions and files of an imported message. Each run adds those that it lacks.
-import { AttachmentList, LIMITS, type Reaction, ReactionList } from "@parley/protocol";
+// What an imported message has beside its text. Each run adds the reactions and files that it lacks.
+import {
+  AttachmentList,
+  type ImportedMessage,
+  LIMITS,
+  LinkPreviews,
+  MentionList,
+  type Reaction,
+  ReactionList,
+} from "@parley/protocol";
 import { NO_BYTES } from "../../bytes.ts";
+import { importsAsIn030 } from "../../releases/0.3.0.ts";
 import { scalar } from "../../sql/database.ts";
 import type { ApplyContext } from "../../state/context.ts";
 import { IMPORTED_MARK, type MessageRow } from "../../state/tables.ts";
+import { utf8Length } from "../../text.ts";
 import { BY_CLIENT_ID, FILES, fileStoreOf } from "../files/index.ts";
-import { REACTIONS } from "../messages/index.ts";
+import { namesOf, REACTIONS } from "../messages/index.ts";
 import { IMPORTED, importedAs } from "../shared/import-store.ts";
 
 /** One revision brings many reactions. They are numbered from here, before all others. */
 const REACTION_ID_MIN = -(2 ** 48);
 const LAST_REACTION_ID = scalar<number | null>("SELECT max(id) FROM reactions WHERE id < 0");
 const REACTED = scalar("SELECT account_id FROM reactions WHERE message_id = ? AND emoji = ?");
+
+// Servers of 0.3.0 don't check the fields below. So what doesn't fit is left out, and not refused.
+
+const fits = (text: string, bytesMax: number) =>
+  text.isWellFormed() && utf8Length(text) <= bytesMax;
+
+/** Returns the MentionList. */
+export function mentionsOf(
+  { state }: ApplyContext,
+  { mentionIds: accountIds, mentionedAs }: ImportedMessage,
+  isDeleted: boolean,
+): Uint8Array | null {
+  if (accountIds.length === 0) return null;
+  const present = isDeleted ? undefined : namesOf(state, accountIds);
+  const nameAt = (name: string, at: number) => {
+    const given = mentionedAs?.names[at];
+    return given && fits(given, LIMITS.usernameBytesMax) ? given : name;
+  };
+  const names = present && { names: present.names.map(nameAt) };
+  return MentionList.encode({ accountIds, room: false, silentIds: [], names }).finish();
+}
+
+/** Returns the LinkPreviews. */
+export function previewsOf(
+  { state }: ApplyContext,
+  { previews }: ImportedMessage,
+): Uint8Array | null {
+  if (previews === undefined || importsAsIn030(state)) return null;
+  const { linkPreviewsMax, linkPreviewUrlBytesMax, linkPreviewTextBytesMax: textMax } = LIMITS;
+  const links = previews.links
+    .slice(0, linkPreviewsMax)
+    .filter(({ url }) => /^https?:\/\//i.test(url) && fits(url, linkPreviewUrlBytesMax))
+    .filter(({ title, description }) => fits(title, textMax) && fits(description, textMax))
+    .map(({ url, title, description }) => ({ url, title, description }));
+  return links.length === 0 ? null : LinkPreviews.encode({ links }).finish();
+}
 
 /** Adds those that are new, as far as they fit. Returns the ReactionList. */
 export function withReactions(

@@ -2,18 +2,19 @@
 // room. So whatever a change of leader loses, sending all of them again keeps their order.
 import {
   encode,
+  IMPORTED_COPY_SUFFIX,
   ImportedKind,
   type ImportedMessage,
   ImportMessagesResponse,
   ImportOutcome,
   LIMITS,
-  MentionList,
   Message,
   messageOf,
   ParleyError,
   RecordActCommand,
   ThreadSummary,
 } from "@parley/protocol";
+import { isCardUrl } from "@parley/protocol/cards";
 import { type Actor, NOBODY } from "../../actor.ts";
 import type { AskedNode, Caller } from "../../asked-node.ts";
 import { NO_BYTES } from "../../bytes.ts";
@@ -28,6 +29,7 @@ import {
 } from "../../checks.ts";
 import type { Feature } from "../../feature.ts";
 import { logged, served } from "../../operation.ts";
+import { importsAsIn030 } from "../../releases/0.3.0.ts";
 import type { Membership } from "../../state/access.ts";
 import type { ApplyContext } from "../../state/context.ts";
 import { messageEvent, messageView } from "../../state/messages.ts";
@@ -41,7 +43,7 @@ import {
 import { authorName } from "../../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
 import { checkLine, LINES } from "../../text.ts";
-import { checkContent, orNull } from "../apps/index.ts";
+import { checkCard, orNull } from "../apps/index.ts";
 import { checkFileIds } from "../files/index.ts";
 import {
   checkBody,
@@ -62,7 +64,7 @@ import {
   importedMessagesOf,
   wasImported,
 } from "../shared/import-store.ts";
-import { withFiles, withReactions } from "./imported-extras.ts";
+import { mentionsOf, previewsOf, withFiles, withReactions } from "./imported-extras.ts";
 
 const {
   IMPORTED_KIND_EDIT: EDIT,
@@ -70,12 +72,15 @@ const {
   IMPORTED_KIND_MISSING_ROOT: MISSING_ROOT,
 } = ImportedKind;
 
-const FOLLOWED = FOLLOWS.where(
+export const FOLLOWED = FOLLOWS.where(
   "account_id = ? AND room_id = ? AND following = 1 ORDER BY thread_root_seq",
 );
 const SEQUELS_MAX = 99;
 const NO_AUTHOR = "The author has no account.";
 
+const MESSAGE_LINK = /^\/r\/\d{1,16}\/\d{1,16}(\?thread=\d{1,16})?$/;
+
+const isImportedLink = (url: string) => isCardUrl(url) || MESSAGE_LINK.test(url);
 const isGone = ({ kind }: ImportedMessage) => kind === DELETION || kind === MISSING_ROOT;
 
 const importMessages = served("importMessages", async (node, { messages }, caller, actor) => {
@@ -91,6 +96,8 @@ const importMessages = served("importMessages", async (node, { messages }, calle
     const { roomId } = message;
     try {
       ensure(node.accessCache.account(message.authorId) !== undefined, NO_AUTHOR);
+      // Servers of 0.3.0 refuse a card's link to a message, so none may get into their log.
+      if (message.card.length > 0 && importsAsIn030(node.accessCache)) checkCard(message.card);
       const afterKey = lastKeys.get(roomId) ?? "";
       const command = node.command("importMessage", { message, afterKey }, actor);
       if (message.kind !== EDIT) lastKeys.set(roomId, message.key);
@@ -141,7 +148,7 @@ function checkMessage(message: ImportedMessage): void {
     "A kind or a count is out of range.",
   );
   if (body !== "" || (clientFileIds.length === 0 && !isGone(message))) checkBody(body);
-  if (card.length > 0) checkContent({ card, source: "" });
+  if (card.length > 0) checkCard(card, isImportedLink);
   if (clientFileIds.length > 0) checkFileIds(clientFileIds);
   ensure(
     mentionIds.length <= LIMITS.mentionsMax && mentionIds.every(isId),
@@ -193,7 +200,7 @@ function isStandIn({ state }: ApplyContext, row: MessageRow | undefined): boolea
 
 function append(context: ApplyContext, room: RoomRow, message: ImportedMessage): void {
   const { state, revision: id, dateMs } = context;
-  const { roomId, authorId, mentionIds: accountIds } = message;
+  const { roomId, authorId } = message;
   const imported = importedMessagesOf(state);
   const parent = imported.find(room, message.threadKey);
   const root = parent?.threadRootSeq ? state.messages.bySeq(roomId, parent.threadRootSeq) : parent;
@@ -223,10 +230,7 @@ function append(context: ApplyContext, room: RoomRow, message: ImportedMessage):
     editedAtMs: Math.min(message.editedAtMs, dateMs),
     reactions: deleted ? null : withReactions(context, fresh, message.reactions),
     pinnedRevision: message.pinned && !deleted ? id : 0,
-    mentions:
-      accountIds.length === 0
-        ? null
-        : MentionList.encode({ accountIds, room: false, silentIds: [] }).finish(),
+    mentions: mentionsOf(context, message, deleted),
     threadRootSeq: thread.threadRootSeq,
     threadSeq: replies && repliesUpTo(state, thread, room.lastSeq) + 1,
     authorThreadSeq: replies && repliesUpTo(state, thread, room.lastSeq, authorId) + 1,
@@ -236,7 +240,7 @@ function append(context: ApplyContext, room: RoomRow, message: ImportedMessage):
     attachments: withFiles(context, fresh, message.clientFileIds),
     card: deleted ? null : orNull(message.card),
     source: "",
-    previews: null,
+    previews: deleted ? null : previewsOf(context, message),
   };
   imported.note(room, row);
   if (message.kind === MISSING_ROOT)
@@ -280,7 +284,10 @@ function revise(
     Math.min(message.editedAtMs, context.dateMs),
   ];
   const isEdited = editedAtMs > row.editedAtMs;
-  const isRewritten = isEdited || (editedAtMs === row.editedAtMs && body !== row.body);
+  // Otherwise the same words may only have lost a name or a link, which a later export lacks.
+  const isBetter =
+    message.kind === EDIT || attachments !== row.attachments || importsAsIn030(context.state);
+  const isRewritten = isEdited || (isBetter && editedAtMs === row.editedAtMs && body !== row.body);
   const isSame =
     attachments === row.attachments &&
     reactions === row.reactions &&
@@ -302,6 +309,8 @@ function eraseFrom(context: ApplyContext, room: RoomRow, key: string, first: num
     if (row === undefined) break;
     if (!row.deleted) rows.push(row);
   }
+  const copy = first === 0 && !importsAsIn030(context.state) && find(key + IMPORTED_COPY_SUFFIX);
+  if (copy && !copy.deleted) rows.push(copy);
   eraseMessages(context, room, rows);
   return rows.length > 0;
 }

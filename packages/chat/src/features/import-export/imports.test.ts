@@ -157,3 +157,71 @@ test("an empty default room takes the export's topic, roles and bans, once", asy
   await ann.call("setRole", { roomId, username: "dee", role: 1 });
   expect(await roles()).toEqual([3, 1]);
 });
+
+test("a search by date has one order for all imports and what was written here", async () => {
+  const { ann, roomId, bring } = await importing();
+  const years = (from: number, count: number) =>
+    Array.from({ length: count }, (_, at) => from + at);
+  // Two imports of so many messages share no run.
+  const fill = (first: number, year: number) =>
+    bring(years(first, 1_100), { body: "filler", sentAtMs: Date.UTC(year, 5) });
+  await ann.say(roomId, "year first");
+  await bring(years(2010, 8));
+  await fill(10_000, 2018);
+  await ann.say(roomId, "year second");
+  await fill(20_000, 1999);
+  await bring(years(2000, 8));
+  const found: (string | undefined)[] = [];
+  for (let pageToken: string | undefined; pageToken !== ""; ) {
+    const page = await ann.call("search", {
+      query: "year",
+      byDate: true,
+      pageSize: 3,
+      pageToken: pageToken ?? "",
+    });
+    found.push(...page.hits.map(({ message }) => message?.body.slice(5)));
+    pageToken = page.nextPageToken;
+  }
+  const imported = [...years(2000, 8), ...years(2010, 8)].reverse().map(String);
+  expect(found).toEqual(["second", "first", ...imported]);
+});
+
+test("the same edition takes no other text, unless it is an edit", async () => {
+  const { bring } = await importing();
+  await bring([2015]);
+  expect(await bring([2015], { body: "worse" })).toMatchObject({ changed: 0 });
+  const kind = ImportedKind.IMPORTED_KIND_EDIT;
+  expect(await bring([2015], { body: "better", kind })).toMatchObject({ changed: 1 });
+});
+
+test("importing followers again doesn't undo an unfollowing", async () => {
+  const { ann, bob, roomId, bring } = await importing();
+  await bring([2015]);
+  await bring([2016], { threadKey: "2015" });
+  const follows = async () => {
+    await ann.call("importFollowers", {
+      roomId,
+      followers: [{ accountId: bob.id, threadKey: "2015" }],
+    });
+    return (await bob.call("listRooms")).rooms.flatMap(({ threads }) => threads);
+  };
+  expect(await follows()).toMatchObject([{ threadRootSeq: 1, unreadCount: 0 }]);
+  await bob.call("followThread", { roomId, seq: 1, follow: false });
+  expect(await follows()).toEqual([]);
+});
+
+test("a message keeps the name that it used for somebody, until it is deleted (P15)", async () => {
+  const { ann, bob, roomId } = await importing();
+  await ann.say(roomId, "@Bob, please sign");
+  await ann.call("renameAccount", { username: "bob", newUsername: "robert" });
+  const first = async () => (await ann.call("history", { roomId })).messages[0];
+  expect(await first()).toMatchObject({ mentions: [bob.id], mentionedAs: { names: ["bob"] } });
+  await ann.call("delete", { roomId, seqs: [1] });
+  expect(await first()).toMatchObject({ mentions: [bob.id], mentionedAs: undefined });
+});
+
+test("whoever signs up under their imported name is told to ask for that account", async () => {
+  const { ann, join } = await team();
+  await ann.call("importPerson", { key: "d", name: "dee" });
+  await expect(join("dee")).rejects.toMatchObject({ subject: "imported_account" });
+});

@@ -3,17 +3,19 @@
 
 import {
   type ImportedMember,
-  type ImportMatch,
   type ImportPersonCommand,
-  type ImportQuery,
   type ImportRoomCommand,
   LIMITS,
   ParleyError,
   RoomRemovalReason,
   RoomRole,
   RoomVisibility,
+  ThreadSummary,
 } from "@parley/protocol";
+import { NO_BYTES } from "../../bytes.ts";
 import {
+  checkId,
+  checkRank,
   checkRoomId,
   checkSecretHash,
   ensure,
@@ -22,13 +24,21 @@ import {
   unlessRefused,
 } from "../../checks.ts";
 import { type Feature, impersonal, keptAfterAccount } from "../../feature.ts";
-import { everyField, read, write } from "../../operation.ts";
-import { scalar } from "../../sql/database.ts";
-import { accountOf, isDirect, isInUse, isOwner, isPublic, peopleOf } from "../../state/access.ts";
-import { type ApplyContext, memberChange, type ReadContext } from "../../state/context.ts";
+import { everyField, write } from "../../operation.ts";
+import { importsAsIn030 } from "../../releases/0.3.0.ts";
+import {
+  accountOf,
+  historyFloor,
+  isDirect,
+  isInUse,
+  isOwner,
+  isPublic,
+  peopleOf,
+} from "../../state/access.ts";
+import { type ApplyContext, memberChange } from "../../state/context.ts";
 import type { ChatState } from "../../state/state.ts";
-import { type AccountRow, type MemberRow, ROOMS, type RoomRow } from "../../state/tables.ts";
-import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
+import type { AccountRow, MemberRow, RoomRow } from "../../state/tables.ts";
+import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import {
   checkLine,
   cut,
@@ -53,7 +63,6 @@ import {
   numbered,
   onWordOf,
   pauseEmail,
-  resolve,
   Source,
   saveBot,
   saveEmail,
@@ -61,6 +70,7 @@ import {
   usernameFrom,
   validateEmail,
 } from "../identity/index.ts";
+import { followAsRead, followCount } from "../messages/index.ts";
 import {
   checkRoomLimits,
   enterRoom,
@@ -84,51 +94,15 @@ import {
 
 const KEY: Line = { what: "The key", bytesMax: 128 };
 /** Leaves room for a number. */
-const ROOM_STEM: Line = { ...LINES.roomName, bytesMax: LIMITS.roomNameBytesMax - 8 };
+export const ROOM_STEM: Line = { ...LINES.roomName, bytesMax: LIMITS.roomNameBytesMax - 8 };
 const SEAL_KEY_BYTES = 32;
-const PUBLIC_ROOM = ROOMS.where("visibility = 1 AND deleted = 0 AND name_key = ?");
-const IMPORTED_MEMBERS = scalar<string>(
-  `SELECT username FROM members JOIN accounts ON accounts.id = account_id
-   WHERE room_id = ? AND role > 0 AND deactivated = 0
-     AND EXISTS (SELECT 1 FROM imported WHERE imported.id = account_id)`,
-);
-const BY_OWNER = { by: "owner", action: "import" } as const;
+export const BY_OWNER = { by: "owner", action: "import" } as const;
 const IMPORTING = { ...BY_OWNER, since: STATE_VERSION_0_3_0, retryKey: everyField };
 
-const addressIn = (text: string) => unlessRefused(() => validateEmail(text)) ?? "";
+export const addressIn = (text: string) => unlessRefused(() => validateEmail(text)) ?? "";
 
-function checkCount({ length }: readonly unknown[]): void {
+export function checkCount({ length }: readonly unknown[]): void {
   ensure(length <= LIMITS.importItemsMax, `Name at most ${LIMITS.importItemsMax} at once.`);
-}
-
-const findImported = read("findImported", {
-  ...BY_OWNER,
-  answer(context, _owner, { queries }) {
-    checkCount(queries);
-    return { matches: queries.map((one) => matchOf(context, one, queries.length === 1)) };
-  },
-});
-
-function matchOf(rows: ReadContext, query: ImportQuery, withMembers: boolean): ImportMatch {
-  const knownId = importedAs(rows, query.key);
-  const id = knownId || similarTo(rows, query);
-  const [account, room] = [rows.account(id), rows.room(id)];
-  return {
-    id,
-    name: account?.username ?? room?.name ?? "",
-    imported: wasImported(rows, id),
-    byKey: knownId > 0,
-    standing: account?.deleted ? undefined : account,
-    members: withMembers && room && !isPublic(room) ? rows.db.all(IMPORTED_MEMBERS, id) : [],
-  };
-}
-
-function similarTo(rows: ReadContext, { key, name, email, roomName }: ImportQuery): number {
-  const usernameKey = rows.accountByName(name)?.usernameKey ?? "";
-  const { account } = resolve(rows, { importKey: key, email: addressIn(email), usernameKey });
-  if (account !== undefined || usernameKey !== "") return account?.id ?? 0;
-  const room = rows.db.get(PUBLIC_ROOM, roomKeyOf(cut(roomName, ROOM_STEM.bytesMax)));
-  return room?.lastSeq ? room.id : 0;
 }
 
 const importPerson = write("importPerson", {
@@ -213,6 +187,8 @@ const importRoom = write("importRoom", {
       `A direct room names 1 to ${max} people, and others none.`,
     );
   },
+  // Remembered requests are hashed, and those of 0.3.0 had no such field.
+  retryKey: ({ merge, ...rest }) => everyField(rest),
   audit: (room) => ({
     action: "import.room",
     detail: isPublic(room) ? `#${room.name}` : "private",
@@ -244,11 +220,9 @@ function namedRoom(context: ApplyContext, command: ImportRoomCommand): RoomRow {
   const holderOf = (key: string) => (isPublic(command) ? state.publicRoom(key) : undefined);
   const holder = holderOf(nameKey);
   const isGuest = ({ accountId }: MemberRow) => state.account(accountId)?.guest;
-  if (
-    holder?.lastSeq === 0 &&
-    !wasImported(state, holder.id) &&
-    !state.membersOf(holder.id).some(isGuest)
-  ) {
+  const isWanted = command.merge && !importsAsIn030(state);
+  const isEmpty = holder?.lastSeq === 0 && !wasImported(state, holder.id);
+  if (holder && (isWanted || isEmpty) && !state.membersOf(holder.id).some(isGuest)) {
     const taken = {
       topic: holder.topic || topic,
       announcements: holder.announcements || announcements,
@@ -311,6 +285,39 @@ const importMembers = write("importMembers", {
   },
 });
 
+/** It lets nobody in, so the audit log has only the room's members. */
+const importFollowers = write("importFollowers", {
+  since: STATE_VERSION_0_4_0,
+  costUs: 5_000,
+  retryKey: "idempotent",
+  check(command) {
+    checkRoomId(command);
+    checkCount(command.followers);
+    for (const { accountId, threadKey } of command.followers) {
+      checkId(accountId, "An account");
+      checkMessageKey(threadKey);
+    }
+  },
+  apply(context, owner, { roomId, followers }) {
+    checkRank(owner, "owner", "import");
+    const { state } = context;
+    const imported = importedMessagesOf(state);
+    const room = imported.room(roomId);
+    for (const [accountId, own] of Map.groupBy(followers, (one) => one.accountId)) {
+      const member = state.member(roomId, accountId);
+      if (member === undefined) continue;
+      let left = LIMITS.threadsFollowedMax - followCount(state, accountId);
+      for (const { threadKey } of own) {
+        const root = imported.find(room, threadKey);
+        if (left <= 0 || root?.threadRootSeq !== 0) continue;
+        const lastSeq = ThreadSummary.decode(root.thread ?? NO_BYTES).lastReplySeq || root.seq;
+        const isSeen = lastSeq > historyFloor(room, member);
+        if (isSeen && followAsRead(context, { room, member }, root.seq)) left -= 1;
+      }
+    }
+  },
+});
+
 /** A default room took them in with their account, before the import could say as what. */
 function placeEarlyMember(
   context: ApplyContext,
@@ -332,7 +339,7 @@ function placeEarlyMember(
   else if (role !== member.role) setRoleOf(context, room, member, role);
 }
 
-function hasPlace(state: ChatState, room: RoomRow, accountId: number): boolean {
+export function hasPlace(state: ChatState, room: RoomRow, accountId: number): boolean {
   const { membersPerRoomMax, roomsPerAccountMax } = LIMITS;
   return (
     room.memberCount < membersPerRoomMax && state.roomIdsOf(accountId).size < roomsPerAccountMax
@@ -340,7 +347,7 @@ function hasPlace(state: ChatState, room: RoomRow, accountId: number): boolean {
 }
 
 export const IMPORTS_FEATURE: Feature = {
-  operations: [findImported, importPerson, importRoom, importMembers],
+  operations: [importPerson, importRoom, importMembers, importFollowers],
   tables: [
     keptAfterAccount(IMPORTED, "Otherwise the next import would create the account again."),
     impersonal(IMPORTED_SPANS),

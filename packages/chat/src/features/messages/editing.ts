@@ -20,7 +20,7 @@ import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
 import { attachmentsWithout, dropAttached } from "../files/index.ts";
 import { inPublic } from "../shared/audit-log.ts";
 import { keepPreviews } from "./link-previews.ts";
-import { correctCounts } from "./mentions.ts";
+import { correctCounts, withoutNames } from "./mentions.ts";
 import { checkBody, ownMessage, storedBody, validateBody } from "./messages.ts";
 import { summaryWithout } from "./threads.ts";
 
@@ -168,7 +168,8 @@ export function eraseMessages(
   const { state, revision } = context;
   const changed = new Map<number, MessageRow>();
   for (const row of rows) {
-    changed.set(row.seq, state.messages.update(row, { ...TOMBSTONE, changedRevision: revision }));
+    const rest = { mentions: withoutNames(row.mentions), changedRevision: revision };
+    changed.set(row.seq, state.messages.update(row, { ...TOMBSTONE, ...rest }));
     context.tell("onMessageDeleted", row);
     if (by) context.tell("onMessageAction", { kind: "deleted", message: row, byId: by.id });
   }

@@ -16,3 +16,14 @@ test("an emoji is a small picture, which only its maker and admins change", asyn
   await ann.call("removeEmoji", ship);
   expect((await cy.call("getEmoji", ship)).data).toHaveLength(0);
 });
+
+test("a name in any script fits, and a picture of Slack's largest size", async () => {
+  const { bob } = await team();
+  const data = png(8, 8, 128 * 1024);
+  await bob.call("addEmoji", { name: "了解", data });
+  expect((await bob.call("listEmoji")).names).toEqual(["了解"]);
+  for (const name of ["Ship", "a\u202eb", "了".repeat(11)])
+    expect(await bob.refusal("addEmoji", { name, data })).toContain("INVALID");
+  const large = { name: "large", data: png(8, 8, 128 * 1024 + 1) };
+  expect(await bob.refusal("addEmoji", large)).toContain("TOO_LARGE");
+});

@@ -10,7 +10,8 @@ import { contentHash } from "../../sql/hash.ts";
 import { blob, int, rowId, Table, text } from "../../sql/table.ts";
 import type { ApplyContext } from "../../state/context.ts";
 import type { AccountRow } from "../../state/tables.ts";
-import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
+import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
+import { utf8Length } from "../../text.ts";
 import { checkBytes, mediaTypeOf } from "../files/index.ts";
 
 const EMOJI = new Table("emoji", {
@@ -23,8 +24,24 @@ const NAMES = scalar<string>("SELECT name FROM emoji WHERE name > '' ORDER BY na
 const OTHERS = scalar("SELECT count(*) FROM emoji WHERE name > '' AND name <> ?");
 
 /** With its colons, it fits into a reaction. */
+const NAME_BYTES_MAX = LIMITS.emojiBytesMax - 2;
+const NAME_RULE = `An emoji's name has small letters, digits, _, + and -, in 1 to ${NAME_BYTES_MAX} bytes.`;
+
+/** Which characters are letters depends on Unicode's tables, so only the asked node knows. */
+function validateName(name: string): string {
+  ensure(/^[\p{Ll}\p{Lo}\p{Lm}\p{M}\d_+-]+$/u.test(name), NAME_RULE);
+  return name;
+}
+
 function checkName({ name }: { name: string }): void {
-  ensure(/^[a-z\d_+-]{1,30}$/.test(name), "An emoji's name is 1 to 30 of a–z, digits, _, + and -.");
+  const isSpelled = /^[a-z\d_+\xa1-\uffff-]+$/.test(name) && name.isWellFormed();
+  ensure(isSpelled && utf8Length(name) <= NAME_BYTES_MAX, NAME_RULE);
+}
+
+/** 0.3.0 took only ASCII names, and pictures as small as people's. */
+function versionFor({ name, data }: { name: string; data?: Uint8Array }): number {
+  const isNew = /[^ -~]/.test(name) || (data?.length ?? 0) > LIMITS.avatarBytesMax;
+  return isNew ? STATE_VERSION_0_4_0 : STATE_VERSION_0_3_0;
 }
 
 function drop({ db }: ApplyContext, account: AccountRow, { name }: { name: string }): undefined {
@@ -35,17 +52,17 @@ function drop({ db }: ApplyContext, account: AccountRow, { name }: { name: strin
 }
 
 const addEmoji = write("addEmoji", {
-  since: STATE_VERSION_0_3_0,
+  since: versionFor,
   costUs: 2_000,
   isRateLimited: true,
   prepare: ({ name, data }) => ({
-    name,
-    mediaType: mediaTypeOf(data, { "image/gif": GIF }),
+    name: validateName(name),
+    mediaType: mediaTypeOf(data, { "image/gif": GIF }, LIMITS.customEmojiBytesMax),
     data: withoutMetadata(data),
   }),
   check(command) {
     checkName(command);
-    checkBytes(command.data);
+    checkBytes(command.data, LIMITS.customEmojiBytesMax);
     ensure(/^image\/(png|jpeg|webp|gif)$/.test(command.mediaType), "The picture is empty.");
   },
   retryKey: ({ name, data }) => [name, contentHash([data])],
@@ -67,7 +84,7 @@ const addEmoji = write("addEmoji", {
 });
 
 const removeEmoji = write("removeEmoji", {
-  since: STATE_VERSION_0_3_0,
+  since: versionFor,
   check: checkName,
   retryKey: everyField,
   by: "member",

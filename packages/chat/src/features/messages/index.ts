@@ -4,7 +4,7 @@
 export { editable, eraseMessages, rewrite } from "./editing.ts";
 export { firstSince, lastShown } from "./jump-to-date.ts";
 export { LINK_PREVIEWS_ON, linkingMessage, messagesWithLinks } from "./link-previews.ts";
-export { mentionsIn, mostCalledBy } from "./mentions.ts";
+export { mentionsIn, mostCalledBy, namesOf } from "./mentions.ts";
 export {
   addMessage,
   checkBody,
@@ -24,7 +24,10 @@ export { recentWith } from "./search.ts";
 export { seenBy } from "./seen.ts";
 export {
   activeFollow,
+  changeFollow,
   FOLLOWS,
+  followAsRead,
+  followCount,
   followedThreads,
   hasReplies,
   markThreadRead,

@@ -2,15 +2,17 @@
 // resolves the names, because that depends on Unicode's tables. They are no part of what a retry
 // must repeat (P2), so nodes of two versions may differ in them. Apply keeps those who are members.
 // A message shows the same mentions whether or not somebody has blocked its author.
-import { LIMITS, MentionList, type SendCommand } from "@parley/protocol";
+import { LIMITS, type MentionedNames, MentionList, type SendCommand } from "@parley/protocol";
 import { hasMentionSign, namedIn, ROOM_WORDS } from "@parley/protocol/text";
 import type { AccessCache } from "../../access-cache.ts";
 import type { Feature } from "../../feature.ts";
 import { keptAfterAccount } from "../../feature.ts";
 import { STATE_VERSION_0_2_0_EARLY } from "../../releases/0.2.0.ts";
+import { forgetsMentionedNames } from "../../releases/0.3.0.ts";
 import { int, Table } from "../../sql/table.ts";
 import { isAdmin, type Membership } from "../../state/access.ts";
 import type { ApplyContext } from "../../state/context.ts";
+import type { ChatState } from "../../state/state.ts";
 import type { MemberRow, MessageRow, RoomRow } from "../../state/tables.ts";
 import { STATE_VERSION_0_1_0 } from "../../state-version.ts";
 import { CACHED_USER_GROUPS, groupPeopleIn } from "../shared/user-group-store.ts";
@@ -91,12 +93,28 @@ export function mentionsOf(
       called = { accountIds, room: false, silentIds: [] };
     }
   }
+  const names = namesOf(
+    state,
+    named.filter((id) => command.mentionIds.includes(id)),
+  );
   const said =
     state.stateVersion >= STATE_VERSION_0_2_0_EARLY
-      ? { accountIds: named, room: toAll, silentIds }
+      ? { accountIds: named, room: toAll, silentIds, names }
       : called;
   const isAnybody = toAll || said.accountIds.length > 0;
   return { said: isAnybody ? said : undefined, called };
+}
+
+/** Their present usernames, by which the message's text names them. */
+export function namesOf(state: ChatState, ids: readonly number[]): MentionedNames | undefined {
+  if (ids.length === 0 || forgetsMentionedNames(state)) return undefined;
+  return { names: ids.map((id) => state.account(id)?.usernameKey ?? "") };
+}
+
+/** A tombstone keeps the ids, but the names are part of the text (P15). */
+export function withoutNames(mentions: Uint8Array | null): Uint8Array | null {
+  const list = mentions && MentionList.decode(mentions);
+  return list?.names ? MentionList.encode({ ...list, names: undefined }).finish() : mentions;
 }
 
 /** The row for everybody replaces the single ones, so that nobody is counted twice. */

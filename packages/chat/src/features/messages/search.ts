@@ -22,9 +22,10 @@ import type { ReadContext } from "../../state/context.ts";
 import { messagesWhere } from "../../state/joins.ts";
 import { pageSize, pageToken, positionOf } from "../../state/paging.ts";
 import type { AccountRow, MessageRow } from "../../state/tables.ts";
-import { STORED_AT_MS } from "../../state/tables.ts";
+import { IS_IMPORTED, STORED_AT_MS } from "../../state/tables.ts";
 import { ALL_EPOCHS, revisionRanges } from "../shared/epoch-store.ts";
-import { importedIdsBetween } from "../shared/import-store.ts";
+import { type IdRange, importedIdsBetween, importedRuns } from "../shared/import-store.ts";
+import { mergedByDate } from "./search-by-date.ts";
 import { scopeOf } from "./search-scope.ts";
 
 /** Candidates looked at for one page, and characters of their texts. */
@@ -67,7 +68,7 @@ const SIFT = query<[id: number, roomId: number]>(
 );
 const LOOK = query<number[]>(
   `SELECT room_id, sent_at_ms, reactions IS NOT NULL, pinned_revision, attachments IS NOT NULL,
-   thread_root_seq > 0 OR thread IS NOT NULL
+   thread_root_seq > 0 OR thread IS NOT NULL, ${IS_IMPORTED}
    FROM messages WHERE id = ? AND deleted = 0`,
 );
 const MESSAGE = messagesWhere("m.id = ?");
@@ -87,11 +88,15 @@ interface Search {
   /** Ids of the messages in question: from the first up to, not including, the second. */
   readonly fromId: number;
   readonly beforeId: number;
+  /** Undefined = either. */
+  readonly isImported?: boolean;
 }
 
 const search = read("search", {
   answer(context, account, request) {
     const size = pageSize(request.pageSize, LIMITS.searchPageDefault, LIMITS.searchPageMax);
+    const runs = request.byDate ? importedRuns(context) : [];
+    if (runs.length > 0) return pageByDate(context, account, request, size, runs);
     const list = ["search", account.id, request.query];
     const beforeId = Number(positionOf(list, request.pageToken) || context.revision + 1);
     const search = lookUp(context, request, account, beforeId);
@@ -100,6 +105,27 @@ const search = read("search", {
     return { hits, nextPageToken, note: noteOf(search.query) };
   },
 });
+
+function pageByDate(
+  context: ReadContext,
+  account: AccountRow,
+  request: SearchRequest,
+  size: number,
+  runs: readonly IdRange[],
+) {
+  const list = ["search by date", account.id, request.query];
+  const whole = lookUp(context, request, account, context.revision + 1);
+  const ranges: IdRange[] = [[1, LAST_ID], ...runs];
+  const position = positionOf(list, request.pageToken);
+  const { hits, next } = mergedByDate(ranges, position, size, ([fromId, endId], at) => {
+    const ids = {
+      fromId: Math.max(fromId, whole.fromId),
+      beforeId: Math.min(endId, whole.beforeId),
+    };
+    return findPage(context, { ...whole, ...ids, isImported: at > 0 }, size);
+  });
+  return { hits, nextPageToken: next && pageToken(list, next), note: noteOf(whole.query) };
+}
 
 /** The newest messages since a date that have these words in a row. */
 export function recentWith(
@@ -308,9 +334,11 @@ function sieve({ db }: ReadContext, search: Search, end: End) {
 }
 
 /** Checks visibility and filters, which is cheaper than matching the text. */
-function isEligible(context: ReadContext, id: number, { query, rooms }: Search): boolean {
+function isEligible(context: ReadContext, id: number, search: Search): boolean {
+  const { query, rooms, isImported } = search;
   const row = context.db.get(LOOK, id);
   if (row === undefined) return false;
+  if (isImported !== undefined && isImported !== (row.at(-1) === 1)) return false;
   const [roomId = 0, sentAtMs = 0, hasReactions, pinnedRevision = 0, hasFiles, isOfThread] = row;
   const hiddenId = rooms.get(roomId);
   if (hiddenId === undefined || id <= hiddenId) return false;

@@ -311,6 +311,21 @@ function startFollowing(
   }
 }
 
+export function followCount({ db }: Rows, accountId: number): number {
+  return db.number(FOLLOW_COUNT, accountId);
+}
+
+/** Unless the member has followed or unfollowed it before. Returns whether they follow anew. */
+export function followAsRead(
+  context: ApplyContext,
+  { room, member }: Membership,
+  threadRootSeq: number,
+): boolean {
+  if (followRow(context.state, member, threadRootSeq) !== undefined) return false;
+  changeFollow(context, room, member, { threadRootSeq, following: true, readSeq: room.lastSeq });
+  return true;
+}
+
 export function changeFollow(
   context: ApplyContext,
   room: RoomRow,

@@ -28,4 +28,4 @@ export {
   roomResetEvent,
   setRoleOf,
 } from "./membership.ts";
-export { DIRECTORY, foundRoom, publishRoom } from "./rooms.ts";
+export { DIRECTORY, dissolveRoom, foundRoom, publishRoom } from "./rooms.ts";

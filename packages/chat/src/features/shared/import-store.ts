@@ -7,6 +7,7 @@ import { noRoom } from "../../state/access.ts";
 import type { Rows } from "../../state/context.ts";
 import type { ChatState } from "../../state/state.ts";
 import {
+  ACCOUNTS,
   IMPORTED_MARK,
   IS_IMPORTED,
   MESSAGES,
@@ -18,6 +19,8 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 const SPAN_IDS = 1_024;
 /** Each costs a search when somebody goes to a date (P11). */
 const STRETCHES_MAX = 256;
+/** Each costs a search of its own, and has a place in the page token (P11). */
+const RUNS_MAX = 8;
 
 /**
  * Accounts, rooms, files and the stand-ins for missing roots. A row outlasts what it names, so that
@@ -43,6 +46,7 @@ export const DATE_BREAKS = new Table("date_breaks", {
   indexes: { date_breaks_by_room: "(room_id, seq)" },
 });
 
+const FIRST_ACCOUNT = ACCOUNTS.where("id > 0 ORDER BY id LIMIT 1");
 const BY_ID = IMPORTED.where("id = ?");
 const IN_ROOM = `room_id = ? AND ${IS_IMPORTED}`;
 const BY_KEY = MESSAGES.where(`${IN_ROOM} AND client_message_id = ?`);
@@ -56,6 +60,8 @@ const SPANS = query<[number, number] | [null, null]>(
   `SELECT min(first_id), max(first_id) + ${SPAN_IDS} FROM imported_spans
    WHERE first_id >= 0 AND last_day >= ? AND first_day <= ?`,
 );
+
+const ALL_SPANS = IMPORTED_SPANS.where("first_id >= 0 ORDER BY first_id");
 
 const dayOf = (ms: number) => Math.floor(ms / DAY_MS);
 
@@ -80,6 +86,15 @@ export function clientIdOf(roomId: number, key: string): string {
   return `${IMPORTED_MARK}${key} ${roomId}`;
 }
 
+export function importedMessage({ db }: Rows, roomId: number, key: string): MessageRow | undefined {
+  return db.get(BY_KEY, roomId, clientIdOf(roomId, key));
+}
+
+/** Capitals and digits that tell this chat's exports from those of others. */
+export function originOfChat({ db }: Rows): string {
+  return db.get(FIRST_ACCOUNT)?.createdAtMs.toString(36).toUpperCase() ?? "";
+}
+
 /** It remembers only what the tables say, so that a message with a rising key needs no query. */
 class ImportedMessages {
   readonly #state: ChatState;
@@ -98,6 +113,11 @@ class ImportedMessages {
     if (!room || !wasImported(this.#state, roomId)) throw noRoom();
     this.#highest.set(roomId, this.#state.db.get(HIGHEST, roomId) ?? "");
     return room;
+  }
+
+  /** Its keys are about to change. */
+  forget(roomId: number): void {
+    this.#highest.delete(roomId);
   }
 
   find({ id: roomId }: RoomRow, key: string): MessageRow | undefined {
@@ -129,19 +149,33 @@ class ImportedMessages {
 export const importedMessagesOf = onePer((state: ChatState) => new ImportedMessages(state));
 
 /** From the first up to, not including, the second. */
-type Range = [from: number, end: number];
+export type IdRange = [from: number, end: number];
 
 export function importedIdsBetween(
   { db }: Rows,
   sinceMs: number,
   beforeMs: number,
-): Range | undefined {
+): IdRange | undefined {
   const [from, end] = db.get(SPANS, dayOf(sinceMs), dayOf(beforeMs)) ?? [];
   return end ? [from || 1, end] : undefined;
 }
 
+/** The ids of imported messages, cut where dates go back, as when another workspace followed. */
+export function importedRuns({ db }: Rows): IdRange[] {
+  const runs: IdRange[] = [];
+  let [reachedDay, wasBreak] = [0, false];
+  for (const { firstId, firstDay, lastDay } of db.iterate(ALL_SPANS)) {
+    const [run, isBreak] = [runs.at(-1), firstDay < reachedDay];
+    if (run && (!(isBreak || wasBreak) || runs.length === RUNS_MAX)) run[1] = firstId + SPAN_IDS;
+    else runs.push([firstId, firstId + SPAN_IDS]);
+    // The span with the break may have messages of both sides, so it is a run by itself.
+    [reachedDay, wasBreak] = [isBreak ? 0 : lastDay, isBreak];
+  }
+  return runs;
+}
+
 /** The room's numbers above `floor`, cut wherever an import has made its dates go back. */
-export function stretchesOf({ db }: Rows, room: RoomRow, floor: number): Range[] {
+export function stretchesOf({ db }: Rows, room: RoomRow, floor: number): IdRange[] {
   const starts = [floor + 1, ...db.all(BREAKS, room.id, floor + 1)];
   return starts.map((from, at) => [from, starts[at + 1] ?? room.lastSeq + 1]);
 }

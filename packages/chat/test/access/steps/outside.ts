@@ -161,7 +161,7 @@ export const OUTSIDE_STEPS = {
     const query = { key: `U-${person.name}`, name: person.name, email: person.work };
     const found = await company.call(
       "findImported",
-      { queries: [{ ...query, roomName: "" }] },
+      { queries: [{ ...query, roomName: "", roomId: 0, messageKey: "" }] },
       token,
     );
     const { id = 0, byKey = false } = found?.matches[0] ?? {};

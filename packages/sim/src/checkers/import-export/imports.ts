@@ -29,6 +29,8 @@ export class Imports implements Checker {
     } of this.#first.of(batch, entries)) {
       if (op?.$case !== "importMessage" || !op.value.message || applied.outcome.kind !== "ok")
         continue;
+      // The rehearsal's; see corrections.ts.
+      if (op.value.message.key.includes(".")) continue;
       this.#accepted.push({ ...op.value.message, index: applied.index });
       this.#coverage.add("messages-imported");
     }

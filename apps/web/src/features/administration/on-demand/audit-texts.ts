@@ -71,4 +71,6 @@ export const english = {
   "act.import.person": "{actor} imported {account}",
   "act.import.room": "{actor} imported a room",
   "act.import.members": "{actor} imported the members of {room}",
+  "act.import.reassign": "{actor} gave imported history to {account}",
+  "act.import.undo": "{actor} undid the imports",
 } as const;

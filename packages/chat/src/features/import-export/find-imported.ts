@@ -1,0 +1,91 @@
+// What an import asks before it writes: what earlier ones have brought, and what is in its way.
+import type { ImportMatch, ImportNames, ImportNamesake, ImportQuery } from "@parley/protocol";
+import { unlessRefused } from "../../checks.ts";
+import type { Feature } from "../../feature.ts";
+import { read } from "../../operation.ts";
+import { scalar } from "../../sql/database.ts";
+import { isPublic } from "../../state/access.ts";
+import type { ReadContext } from "../../state/context.ts";
+import { ROOMS, type RoomRow } from "../../state/tables.ts";
+import { cut, foldName, roomKeyOf, validateUsername } from "../../text.ts";
+import { MAILBOX_AT, resolve, usernameFrom } from "../identity/index.ts";
+import { importedAs, importedMessage, originOfChat, wasImported } from "../shared/import-store.ts";
+import { USER_GROUP_BY_NAME } from "../shared/user-group-store.ts";
+import { addressIn, BY_OWNER, checkCount, ROOM_STEM } from "./imports.ts";
+
+const PUBLIC_ROOM = ROOMS.where("visibility = 1 AND deleted = 0 AND name_key = ?");
+const MEMBERS =
+  "FROM members JOIN accounts ON accounts.id = account_id WHERE room_id = ? AND role > 0";
+const IMPORTED_MEMBERS = scalar<string>(
+  `SELECT username ${MEMBERS} AND deactivated = 0
+   AND EXISTS (SELECT 1 FROM imported WHERE imported.id = account_id)`,
+);
+const ANY_GUEST = scalar(`SELECT 1 ${MEMBERS} AND guest = 1 LIMIT 1`);
+const LIVE_COUNT = scalar(
+  `SELECT last_seq - (SELECT count(*) FROM messages WHERE room_id = ?1 AND deleted = 1)
+   FROM rooms WHERE id = ?1`,
+);
+const NOTHING = { id: 0, name: "", imported: false, byKey: false, standing: undefined };
+
+const findImported = read("findImported", {
+  ...BY_OWNER,
+  answer(context, _owner, { queries }) {
+    checkCount(queries);
+    const matches = queries.map((one) =>
+      one.roomId > 0 ? messageOf(context, one) : matchOf(context, one, queries.length === 1),
+    );
+    return { matches, origin: originOfChat(context) };
+  },
+});
+
+function messageOf(rows: ReadContext, { roomId, messageKey }: ImportQuery): ImportMatch {
+  const row = importedMessage(rows, roomId, messageKey);
+  if (row === undefined) return { ...NOTHING, members: [] };
+  const place = { seq: row.seq, threadRootSeq: row.threadRootSeq };
+  return { ...NOTHING, id: row.id, imported: true, byKey: true, members: [], place };
+}
+
+function matchOf(rows: ReadContext, query: ImportQuery, withMembers: boolean): ImportMatch {
+  const knownId = importedAs(rows, query.key);
+  const nameKey = query.roomName && roomKeyOf(cut(query.roomName, ROOM_STEM.bytesMax));
+  const named = nameKey ? rows.db.get(PUBLIC_ROOM, nameKey) : undefined;
+  const id = knownId || similarTo(rows, query) || (named?.lastSeq ? named.id : 0);
+  const [account, room] = [rows.account(id), rows.room(id)];
+  return {
+    id,
+    name: account?.username ?? room?.name ?? "",
+    imported: wasImported(rows, id),
+    byKey: knownId > 0,
+    standing: account?.deleted ? undefined : account,
+    members: withMembers && room && !isPublic(room) ? rows.db.all(IMPORTED_MEMBERS, id) : [],
+    names: query.name || query.email ? namesFor(rows, query) : undefined,
+    namesake: named && namesakeOf(rows, named),
+    public: (room && !room.deleted && isPublic(room)) || undefined,
+  };
+}
+
+function similarTo(rows: ReadContext, { key, name, email }: ImportQuery): number {
+  const usernameKey = rows.accountByName(name)?.usernameKey ?? "";
+  return resolve(rows, { importKey: key, email: addressIn(email), usernameKey }).account?.id ?? 0;
+}
+
+function namesakeOf(rows: ReadContext, room: RoomRow): ImportNamesake {
+  const [roomId, messages] = [room.id, rows.db.number(LIVE_COUNT, room.id)];
+  const hasGuests = rows.db.number(ANY_GUEST, roomId) === 1;
+  return { roomId, messages, hasGuests, imported: wasImported(rows, roomId) };
+}
+
+function namesFor(rows: ReadContext, query: ImportQuery): ImportNames {
+  const stem = usernameFrom([query.name], "someone");
+  const typed = unlessRefused(() => validateUsername(query.name));
+  const nameFits = typed !== undefined && foldName(typed) === stem.usernameKey;
+  const isTaken = (key: string) => rows.accountByKey(key) || rows.db.get(USER_GROUP_BY_NAME, key);
+  let end = "";
+  for (let number = 2; isTaken(stem.usernameKey + end); number += 1) end = `${number}`;
+  const email = addressIn(query.email);
+  const holderId = (email && rows.db.get(MAILBOX_AT, email)?.accountId) || 0;
+  const username = (nameFits ? typed : stem.username) + end;
+  return { username, nameFits, email, emailHolder: rows.account(holderId)?.username ?? "" };
+}
+
+export const FIND_IMPORTED_FEATURE: Feature = { operations: [findImported] };

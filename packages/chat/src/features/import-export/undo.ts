@@ -1,0 +1,155 @@
+// Removes what imports have brought, in steps, and the latest first. Each step finds its work in
+// the tables, so the next call goes on from there.
+import { denied } from "../../checks.ts";
+import type { Feature } from "../../feature.ts";
+import { read, write } from "../../operation.ts";
+import { query, scalar } from "../../sql/database.ts";
+import { isInUse } from "../../state/access.ts";
+import type { ApplyContext, Rows } from "../../state/context.ts";
+import {
+  type AccountRow,
+  IMPORTED_MARK,
+  IS_IMPORTED,
+  MESSAGES,
+  type RoomRow,
+} from "../../state/tables.ts";
+import { STATE_VERSION_0_4_0 } from "../../state-version.ts";
+import { eraseAccount, originOf, Source } from "../identity/index.ts";
+import { eraseMessages } from "../messages/index.ts";
+import { dissolveRoom } from "../rooms/index.ts";
+import { IMPORTED, importedMessagesOf } from "../shared/import-store.ts";
+import { BY_OWNER } from "./imports.ts";
+
+/** For one step (P11). */
+const ROWS_MAX = 200;
+/** Begins the client id of an undone message. It sorts before every key, and is none. */
+const UNDONE = `${IMPORTED_MARK}!`;
+const FIRST_KEY = `${IMPORTED_MARK}+`;
+/** See `importedAt`. */
+const IS_EDITED_HERE = "(deleted = 0 AND edited_at_ms > content_hash)";
+const IS_KEPT = `(NOT ${IS_IMPORTED} OR ${IS_EDITED_HERE})`;
+
+const idsIn = (table: string) =>
+  scalar(
+    `SELECT DISTINCT i.id FROM imported i CROSS JOIN ${table} t ON t.id = i.id WHERE i.id > 0`,
+  );
+/** Only for reads: while commands are applied, these tables lag behind the state in memory. */
+const [ROOM_IDS, ACCOUNT_IDS] = [idsIn("rooms"), idsIn("accounts")];
+const LATEST_ID = scalar("SELECT id FROM imported WHERE id > 0 ORDER BY id DESC LIMIT 1");
+const HELD = scalar(
+  `SELECT count(*) FROM retention WHERE room_id > 0 AND hold = 1
+   AND EXISTS (SELECT 1 FROM imported WHERE id = room_id)`,
+);
+const LIVE = "FROM messages WHERE room_id = ? AND deleted = 0";
+const COUNTS = query<[all: number, kept: number]>(
+  `SELECT count(*), count(*) FILTER (WHERE ${IS_KEPT}) ${LIVE}`,
+);
+const ANY_KEPT = scalar(`SELECT 1 ${LIVE} AND ${IS_KEPT} LIMIT 1`);
+const ANY_UNDONE = scalar(
+  `SELECT 1 FROM messages WHERE room_id = ? AND ${IS_IMPORTED} AND client_message_id < ? LIMIT 1`,
+);
+const TO_UNDO = MESSAGES.where(
+  `room_id = ? AND ${IS_IMPORTED} AND client_message_id >= ? AND NOT ${IS_EDITED_HERE}
+   ORDER BY client_message_id LIMIT ${ROWS_MAX}`,
+);
+const KEYS_OF = IMPORTED.where("id = ?");
+const LATEST_KEYS = IMPORTED.where(`id > 0 ORDER BY id DESC LIMIT ${ROWS_MAX}`);
+const ANY_SIGN_IN = scalar("SELECT 1 FROM sessions WHERE account_id = ? LIMIT 1");
+
+/** One that has begun to lose its messages isn't searched again for those that stay. */
+function roomStays({ db }: Rows, { id, isDefault }: RoomRow): boolean {
+  return isDefault || db.number(ANY_UNDONE, id, FIRST_KEY) === 1 || db.number(ANY_KEPT, id) === 1;
+}
+
+/** A bot is in use once it has a token. */
+function accountStays(rows: Rows, account: AccountRow, hasToken: boolean): boolean {
+  const isOurs = originOf(rows, account.id).source === Source.import;
+  return !isOurs || isInUse(account) || hasToken;
+}
+
+const previewUndoImports = read("previewUndoImports", {
+  ...BY_OWNER,
+  answer(context) {
+    const { db } = context;
+    const sum = {
+      messages: 0,
+      rooms: 0,
+      accounts: 0,
+      keptMessages: 0,
+      keptRooms: 0,
+      keptAccounts: 0,
+    };
+    for (const room of db.all(ROOM_IDS).map((id) => context.room(id))) {
+      if (room === undefined || room.deleted) continue;
+      const [all = 0, kept = 0] = db.get(COUNTS, room.id) ?? [];
+      sum.messages += all - kept;
+      sum.keptMessages += kept;
+      sum[roomStays(context, room) ? "keptRooms" : "rooms"] += 1;
+    }
+    for (const account of db.all(ACCOUNT_IDS).map((id) => context.account(id))) {
+      if (account === undefined || account.deleted) continue;
+      sum[
+        accountStays(context, account, db.number(ANY_SIGN_IN, account.id) === 1)
+          ? "keptAccounts"
+          : "accounts"
+      ] += 1;
+    }
+    return { ...sum, heldRooms: db.number(HELD) };
+  },
+});
+
+const undoImports = write("undoImports", {
+  ...BY_OWNER,
+  since: STATE_VERSION_0_4_0,
+  costUs: 20_000,
+  retryKey: () => [],
+  audit(_command, { state, db }) {
+    const id = db.number(LATEST_ID);
+    return {
+      action: "import.undo",
+      roomId: state.room(id)?.id ?? 0,
+      accountId: state.account(id)?.id,
+    };
+  },
+  apply(context, owner) {
+    const { state, db } = context;
+    if (db.number(HELD) > 0)
+      throw denied("An imported room is on legal hold, so nothing can be undone.", "legal_hold");
+    const id = db.number(LATEST_ID);
+    const [room, account] = [state.room(id), state.account(id)];
+    if (room && !undoRoom(context, room, owner)) return {};
+    if (account?.deleted === false && !accountStays(state, account, state.signInsOf(id).length > 0))
+      eraseAccount(context, account);
+    db.delete(IMPORTED, room || account ? db.all(KEYS_OF, id) : latestOtherKeys(context));
+    return { done: id === 0 };
+  },
+});
+
+/** Of files and of the stand-ins for missing roots, up to the next room or account. */
+function latestOtherKeys({ state, db }: ApplyContext): (typeof IMPORTED.blank)[] {
+  const keys = db.all(LATEST_KEYS);
+  const end = keys.findIndex(({ id }) => state.room(id) ?? state.account(id));
+  return end < 0 ? keys : keys.slice(0, end);
+}
+
+/** Returns whether nothing is left to do in it. */
+function undoRoom(context: ApplyContext, room: RoomRow, owner: AccountRow): boolean {
+  const { state, db } = context;
+  importedMessagesOf(state).forget(room.id);
+  if (room.deleted) return true;
+  if (!roomStays(state, room)) {
+    dissolveRoom(context, room, owner.id);
+    return true;
+  }
+  const rows = db
+    .all(TO_UNDO, room.id, FIRST_KEY)
+    .map((row) => state.messages.update(row, { clientMessageId: UNDONE + row.id }));
+  eraseMessages(
+    context,
+    room,
+    rows.filter(({ deleted }) => !deleted),
+  );
+  return rows.length < ROWS_MAX;
+}
+
+export const UNDO_IMPORTS_FEATURE: Feature = { operations: [previewUndoImports, undoImports] };

@@ -1,0 +1,106 @@
+// Once imports are undone, none of their messages is left, and all that people wrote is. Once a
+// history is reassigned, each of its messages has the receiver as its author.
+import type { AppliedBatch, CommittedEntry } from "@parley/chat";
+import {
+  ImportOutcome,
+  type Message,
+  ReassignImportedResponse,
+  UndoImportsResponse,
+} from "@parley/protocol";
+import type { Coverage } from "../../coverage.ts";
+import type { Checker, FinalState, Report } from "../../observer.ts";
+import { FirstApplied } from "../shared/first-applied.ts";
+
+const PROPERTY = "corrections of imports";
+
+interface Expected {
+  readonly roomId: number;
+  authorId: number;
+  /** Undefined while a correction that concerns it is under way. */
+  isThere: boolean | undefined;
+}
+
+export class Corrections implements Checker {
+  readonly property = PROPERTY;
+  readonly #report: Report;
+  readonly #coverage: Coverage;
+  readonly #first = new FirstApplied();
+  /** By id, those of the rehearsal, whose keys have a dot. */
+  readonly #imported = new Map<number, Expected>();
+  /** The accounts whose history is on its way. */
+  readonly #moving = new Set<number>();
+
+  constructor(report: Report, coverage: Coverage) {
+    this.#report = report;
+    this.#coverage = coverage;
+  }
+
+  onApplied(_nodeId: number, batch: AppliedBatch, entries: readonly CommittedEntry[]): void {
+    for (const { command, applied } of this.#first.of(batch, entries)) {
+      const [{ op }, { outcome, index }] = [command, applied];
+      if (outcome.kind !== "ok") continue;
+      if (op?.$case === "importMessage" && op.value.message?.key.includes(".")) {
+        const { roomId, authorId } = op.value.message;
+        if (ImportOutcome.decode(outcome.response).added)
+          this.#imported.set(index, { roomId, authorId, isThere: true });
+      } else if (op?.$case === "undoImports") {
+        this.#undone(UndoImportsResponse.decode(outcome.response), index);
+      } else if (op?.$case === "reassignImported") {
+        this.#reassigned(op.value, ReassignImportedResponse.decode(outcome.response), index);
+      }
+    }
+  }
+
+  /** A retry gets the first answer, with that one's revision, and changes nothing. */
+  #undone({ done, revision }: UndoImportsResponse, index: number): void {
+    if (revision !== index) return;
+    for (const one of this.#imported.values())
+      if (one.isThere !== false) one.isThere = done ? false : undefined;
+    if (done) this.#coverage.add("imports-undone");
+  }
+
+  #reassigned(
+    { accountId, receiverId }: { accountId: number; receiverId: number },
+    { done, revision }: ReassignImportedResponse,
+    index: number,
+  ): void {
+    if (revision !== index) return;
+    this.#moving.add(accountId);
+    if (!done) return;
+    this.#moving.delete(accountId);
+    for (const one of this.#imported.values())
+      if (one.authorId === accountId) one.authorId = receiverId;
+    this.#coverage.add("histories-reassigned");
+  }
+
+  atEnd({ nodes }: FinalState): void {
+    const roomIds = new Set([...this.#imported.values()].map(({ roomId }) => roomId));
+    for (const { nodeId, rooms, memberships } of nodes) {
+      // A deleted room's messages wait for the sweeper.
+      const live = [...roomIds].filter((id) =>
+        [...memberships.values()].some((own) => own.has(id)),
+      );
+      for (const message of live.flatMap((id) => rooms.get(id) ?? [])) {
+        const problem = this.#problemOf(message);
+        if (problem)
+          this.#report({
+            property: PROPERTY,
+            detail: `node ${nodeId}: message ${message.id} ${problem}`,
+          });
+      }
+    }
+  }
+
+  #problemOf({ id, deleted, authorId, clientMessageId }: Message): string | undefined {
+    const expected = this.#imported.get(id);
+    if (expected === undefined)
+      return deleted && clientMessageId.startsWith("here")
+        ? "was written here, and is gone"
+        : undefined;
+    if (expected.isThere === deleted) return deleted ? "is gone" : "has outlasted the undoing";
+    const isSettled = !deleted && !this.#moving.has(expected.authorId);
+    return isSettled && authorId !== expected.authorId
+      ? `is by ${authorId}, not by ${expected.authorId}`
+      : undefined;
+  }
+}
