@@ -82,8 +82,8 @@ test("an export with every known quirk arrives as it was", QUICK, async () => {
   const thread = { replyCount: 1 };
   expect((await roomOf(ann, "threads")).messages).toMatchObject([
     { thread, reactions: [{ emoji: "👍🏼", count: 2 }, { emoji: `:${"x".repeat(30)}:` }] },
-    ...[{ thread, deleted: true }, { threadRootSeq: 1 }, { threadRootSeq: 2 }],
-    ...[{ thread, deleted: true }, { threadRootSeq: 5 }],
+    ...[{ thread, deleted: true }, { threadRootSeq: 1 }, { threadRootSeq: 0, replyToSeq: 1 }],
+    ...[{ threadRootSeq: 2 }, { thread, deleted: true }, { threadRootSeq: 6 }],
   ]);
   expect((await roomOf(ann, "bots")).messages).toMatchObject([
     { author: "deploy", card: { sections: [{ colour: "#2eb886" }] } },

@@ -7,9 +7,9 @@ import { join } from "node:path";
 import { buffer, text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { crc32 } from "node:zlib";
+import type { Entry } from "@parley/slack/import";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { type Entry, openArchive } from "../../apps/command/src/features/import-export/archive.ts";
-import { Report } from "../../apps/command/src/features/import-export/report.ts";
+import { openArchive } from "../../apps/command/src/features/import-export/archive.ts";
 import { type ZipEntry, zipOf } from "../../packages/client/src/export/zip.ts";
 import { writeZip } from "../harness/slack-export.ts";
 
@@ -28,7 +28,7 @@ async function unzip(...args: string[]): Promise<string> {
 }
 
 async function imported(path: string): Promise<readonly Entry[]> {
-  const archive = await openArchive(path, new Report());
+  const archive = await openArchive(path);
   onTestFinished(archive.close);
   return archive.entries;
 }

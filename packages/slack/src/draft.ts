@@ -9,7 +9,7 @@ import {
   messageOf,
 } from "@parley/protocol";
 import { isCardUrl } from "@parley/protocol/cards";
-import { type Fields, listOf, textOf } from "./values.ts";
+import { type Fields, listOf, parsedUrl, textOf } from "./values.ts";
 
 /** Several times what a card holds. What follows is not even parsed (P11). */
 const CHARACTERS_MAX = 48_000;
@@ -99,7 +99,7 @@ export function timeSpan(seconds: unknown, fallback = ""): CardSpan {
 /** Empty unless it is an address that a card may link to. */
 export function urlOf(given: unknown): string {
   if (typeof given !== "string" || given.length > URL_LENGTH_MAX) return "";
-  const url = URL.parse(given)?.href.replaceAll(" ", "%20") ?? "";
+  const url = parsedUrl(given)?.href.replaceAll(" ", "%20") ?? "";
   return isCardUrl(url) ? url : "";
 }
 

@@ -1,13 +1,8 @@
 // Emoji by Slack's names, and by GitHub's, which some senders use.
+import GITHUB from "emojibase-data/en/shortcodes/github.json" with { type: "json" };
+import SLACK from "emojibase-data/en/shortcodes/iamcal.json" with { type: "json" };
 
 type Shortcodes = Readonly<Record<string, string | readonly string[]>>;
-
-const { default: SLACK } = await import("emojibase-data/en/shortcodes/iamcal.json", {
-  with: { type: "json" },
-});
-const { default: GITHUB } = await import("emojibase-data/en/shortcodes/github.json", {
-  with: { type: "json" },
-});
 
 const AS_PICTURE = /\ufe0f/g;
 const TONE = /\p{EMod}/u;

@@ -7,10 +7,23 @@ export type Fields = Readonly<Record<string, unknown>>;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: it is there to find them
 const CONTROL = /\x1b\[[\d;]{0,32}m|[\0-\x08\x0b-\x1f\x7f-\x9f]/g;
 
+/** The page's oldest browsers lack `toWellFormed`. */
+const LONE_SURROGATE = /\p{Cs}/gu;
+
 export function textOf(value: unknown): string {
   if (typeof value === "number" || typeof value === "boolean") return String(value);
   if (typeof value !== "string") return "";
-  return value.toWellFormed().replace(/\r\n?/g, "\n").replace(CONTROL, "");
+  return value.replace(LONE_SURROGATE, "\ufffd").replace(/\r\n?/g, "\n").replace(CONTROL, "");
+}
+
+/** They lack `URL.parse` too, which is faster than an exception. */
+export function parsedUrl(text: string): URL | null {
+  if (typeof URL.parse === "function") return URL.parse(text);
+  try {
+    return new URL(text);
+  } catch {
+    return null;
+  }
 }
 
 export function isTrue(value: unknown): boolean {

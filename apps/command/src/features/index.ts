@@ -63,7 +63,9 @@ export const FEATURES: Readonly<Record<string, Catalog<Feature>>> = {
       () => import("./apps/bots.ts"),
     ],
   ],
-  "Move in and out": [["import: slack; export", () => import("./import-export/commands.ts")]],
+  "Move in and out": [
+    ["import: slack invite reassign undo; export", () => import("./import-export/commands.ts")],
+  ],
   "Manage the instance": [
     [
       "user: search import deactivate reactivate transfer-ownership",

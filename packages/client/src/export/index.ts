@@ -1,6 +1,6 @@
 // An export as a zip in Slack's layout. It holds one day of one room at a time.
 import type { Attachment, ExportedPerson, ExportedRoom, Message } from "@parley/protocol";
-import { ParleyError } from "@parley/protocol";
+import { isRoomCopy, ParleyError } from "@parley/protocol";
 import { type EmojiNames, LISTS, listOf, Records, Stamps } from "@parley/slack/export";
 import type { ParleyClient } from "../client.ts";
 import { downloadStream } from "../files.ts";
@@ -137,6 +137,30 @@ export class ChatExport {
         name,
         listed.flatMap(({ list, line }) => (list === name ? line : [])),
       );
+    if (this.#options.everything) yield fileOf("usergroups", await this.#groups(records));
+    // Mattermost's importer demands it.
+    yield fileOf("integration_logs", []);
+  }
+
+  /** As they are now, and not at the export's revision. */
+  async #groups(records: Records): Promise<string[]> {
+    const lines: string[] = [];
+    for (const group of (await this.#client.call("listUserGroups", {}, PATIENCE)).groups) {
+      const accountIds: number[] = [];
+      let pageToken = "";
+      do {
+        const request = { groupId: group.id, pageToken };
+        const page = await this.#client
+          .call("listUserGroupMembers", request, PATIENCE)
+          .catch((cause) => {
+            if (ParleyError.from(cause).reason !== "GROUP_NOT_FOUND") throw cause;
+          });
+        accountIds.push(...(page?.accounts ?? []).map(({ id }) => id));
+        pageToken = page?.nextPageToken ?? "";
+      } while (pageToken !== "");
+      lines.push(JSON.stringify(records.group(group, accountIds)));
+    }
+    return lines;
   }
 
   async *#history(
@@ -147,9 +171,15 @@ export class ChatExport {
   ): AsyncGenerator<ZipEntry> {
     const lines: string[] = [];
     let [day, characters] = [-1, 0];
+    let last: Message | undefined;
     const dayFile = () => fileOf(`${folder}/${utcDay(day * DAY_MS)}`, lines.splice(0));
     for await (const { messages } of this.#pages("exportMessages", { roomId })) {
       for (const message of messages) {
+        if (last && isPlainCopy(message, last)) {
+          stamps.repeat(message.seq);
+          lines[lines.length - 1] = JSON.stringify(records.message(last, stamps, message.seq));
+          continue;
+        }
         const isWritten = !message.deleted || Boolean(message.thread?.replyCount);
         stamps.add(message, isWritten);
         if (!isWritten) continue;
@@ -162,6 +192,7 @@ export class ChatExport {
         }
         const line = JSON.stringify(records.message(message, stamps));
         lines.push(line);
+        last = message;
         characters += line.length;
         this.#count(message);
         for (const file of this.#options.withFiles === false ? [] : message.attachments) {
@@ -195,6 +226,15 @@ export class ChatExport {
       if (reason === "CORRUPT") this.damaged.push(path);
     }
   }
+}
+
+/** Slack has one record for a reply that was also sent to the room, and an import makes two. */
+function isPlainCopy(copy: Message, reply: Message): boolean {
+  const isNext = copy.seq === reply.seq + 1 && copy.replyToSeq === reply.threadRootSeq;
+  const isPlain = !copy.thread && !copy.pinned && copy.reactions.length === 0;
+  return (
+    isNext && isPlain && copy.imported === true && isRoomCopy(copy) && copy.body === reply.body
+  );
 }
 
 /** An export can't resume, so it also waits for a bucket that is away for a moment. */

@@ -28,6 +28,7 @@ export { People } from "./identity/people.ts";
 export { type Presence, Presences } from "./identity/presence.ts";
 export { type NewFactor, newSecondFactor } from "./identity/second-factor.ts";
 export { statusOf, type TypedStatus, typedStatus } from "./identity/status.ts";
+export { inviteWaiting, type WaitingPerson, waitingPeople } from "./identity/waiting-people.ts";
 export { emojiNameOf } from "./messages/emoji.ts";
 export { type QuoteSource, Quotes } from "./messages/quotes.ts";
 export { type Reader, RoomReaders } from "./messages/read-receipts.ts";

@@ -9,8 +9,9 @@ import {
   type Room,
   RoomRole,
   RoomVisibility,
+  type UserGroup,
 } from "@parley/protocol";
-import { foldName } from "@parley/protocol/text";
+import { mentionedByName } from "@parley/protocol/text";
 import { mrkdwnOf } from "./mrkdwn.ts";
 import { type Stamps, tsOf } from "./stamps.ts";
 
@@ -36,8 +37,8 @@ export class Records {
   readonly #origin: string;
   readonly #emojiNames = new Map<string, string>();
   /** Slack's ids. */
-  readonly #byName = new Map<string, string>();
   readonly #byId = new Map<number, string>();
+  readonly #usernames = new Map<number, string>();
   readonly #folders = new Set<string>();
 
   constructor(
@@ -47,7 +48,7 @@ export class Records {
     this.#origin = origin;
     for (const { id, username } of people.flatMap(({ account }) => account ?? [])) {
       this.#byId.set(id, this.#user(id));
-      this.#byName.set(foldName(username), this.#user(id));
+      this.#usernames.set(id, username);
     }
     for (const [points, names] of Object.entries(emojiNames)) {
       const emoji = String.fromCodePoint(
@@ -57,7 +58,7 @@ export class Records {
     }
   }
 
-  person({ account, email }: ExportedPerson): object {
+  person({ account, email, follows }: ExportedPerson): object {
     const { id, username, displayName, deleted, owner, ...is } = account as Account;
     const isAdmin = owner || is.admin === true;
     return {
@@ -72,7 +73,22 @@ export class Records {
       is_owner: owner,
       is_primary_owner: owner,
       profile: { real_name: displayName, display_name: username, email: email || undefined },
-      parley: { id, admin: isAdmin },
+      parley: {
+        id,
+        admin: isAdmin,
+        follows: follows.map(({ roomId, threadRootSeq }) => ({ room: roomId, seq: threadRootSeq })),
+      },
+    };
+  }
+
+  /** As Slack's API has it. */
+  group({ id, name, claim, rooms }: UserGroup, accountIds: readonly number[]): object {
+    return {
+      id: this.#id("S", id),
+      handle: name,
+      name,
+      users: accountIds.map((one) => this.#user(one)),
+      parley: { claim: claim || undefined, rooms: rooms.map((room) => room.id) },
     };
   }
 
@@ -92,7 +108,8 @@ export class Records {
     const present = exported.members.filter(({ banned }) => !banned);
     const members = present.map(({ accountId }) => this.#user(accountId));
     const created = Math.floor(createdAtMs / 1_000);
-    if (listOf(exported) === "dms") return { id: folder, created, members };
+    const { hold } = exported;
+    if (listOf(exported) === "dms") return { id: folder, created, members, parley: { id, hold } };
     const places = exported.members.map(({ accountId, role, hiddenUpToSeq, banned }) => ({
       user: this.#user(accountId),
       role,
@@ -121,18 +138,25 @@ export class Records {
         announcements,
         history_open: historyOpen,
         begins_after: unseen || undefined,
+        hold,
         members: places,
       },
     };
   }
 
-  message(message: Message, stamps: Stamps): object {
+  /** `copySeq` is the number of its copy in the room, if that has no record of its own. */
+  message(message: Message, stamps: Stamps, copySeq?: number): object {
     const { seq, authorId, body, thread, author } = message;
     const [user, ts] = [this.#user(authorId), stamps.of(seq)];
-    const text = mrkdwnOf(body, (key) => this.#byName.get(key));
+    const mentioned = mentionedByName(message, (id) => this.#usernames.get(id) ?? "");
+    const text = mrkdwnOf(body, (key) => {
+      const id = mentioned.get(key);
+      return id === undefined ? undefined : this.#user(id);
+    });
     return {
       type: "message",
-      subtype: message.deleted ? "tombstone" : undefined,
+      // A deleted root has none. Mattermost skips Slack's tombstones, and their threads with them.
+      subtype: copySeq === undefined ? undefined : "thread_broadcast",
       ts,
       user,
       // A guest's list of people lacks those who have left its rooms.
@@ -160,10 +184,14 @@ export class Records {
         };
       }),
       parley: {
+        seq,
+        copy_seq: copySeq,
+        deleted: message.deleted || undefined,
         body: text === body ? undefined : body,
         card: message.card,
         reply_to: stamps.of(message.replyToSeq),
         mentions: orNone(message.mentions)?.map((id) => this.#user(id)),
+        mentioned_as: message.mentionedAs?.names,
       },
     };
   }

@@ -34,6 +34,11 @@ export class Stamps {
     if (isWritten) this.#highestWrittenUs = Math.max(this.#highestWrittenUs, us);
   }
 
+  /** The message stands in the record of the one before it. */
+  repeat(seq: number): void {
+    this.#us[seq] = this.#us[seq - 1] ?? 0;
+  }
+
   /** An import takes the files in order, so only the stamps of this one can be the last. */
   beginFile(seq: number): void {
     this.#highestWrittenUs = this.#us[seq] ?? 0;

@@ -1,47 +1,28 @@
-// The files of a zip or a folder. Nothing is unpacked, so no name can lead anywhere.
+// The files of a zip or a folder.
 import { closeSync, createReadStream, openSync, readdirSync, readSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { promisify } from "node:util";
 import { codeOf } from "@parley/platform/errors";
 import { UsageError } from "@parley/platform/usage-error";
+import { type Entry, isInflated, pathInZip } from "@parley/slack/import";
 import yauzl from "yauzl";
 import { size } from "../../text/format.ts";
-import type { Report } from "./report.ts";
 
 const ENTRIES_MAX = 5_000_000;
 const DEPTH_MAX = 8;
-/** Slack's JSON shrinks to about a tenth. */
-const GROWTH_MAX = 200;
-const HARMLESS_BYTES = 2 ** 30;
 const CENTRAL_HEADER = "PK\x01\x02";
-const LITTER = /(^|\/)(__MACOSX\/|\.DS_Store$|\._[^/]*\.json$)|\/$/;
-const CLIMBING = /^\/|^[a-z]:\/|(^|\/)\.\.(\/|$)/i;
-
-export interface Entry {
-  /** With slashes, in NFC. */
-  readonly path: string;
-  readonly size: number;
-  open(): Promise<Readable>;
-}
 
 export interface Archive {
   readonly entries: readonly Entry[];
   close(): void;
 }
 
-export async function openArchive(path: string, report: Report): Promise<Archive> {
+export async function openArchive(path: string): Promise<Archive> {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined) throw new UsageError(`There is no ${path}.`);
-  const { entries, close } = found.isDirectory()
-    ? { entries: [...filesIn(path, [])], close() {} }
-    : await openZip(path, found.size);
-  const isUsable = (entry: Entry) => {
-    if (!CLIMBING.test(entry.path)) return !LITTER.test(entry.path);
-    report.skip("names that lead out of the export", entry.path);
-    return false;
-  };
-  return { entries: entries.filter(isUsable), close };
+  if (found.isDirectory()) return { entries: [...filesIn(path, [])], close() {} };
+  return await openZip(path, found.size);
 }
 
 /** Links are not followed: one could put any file of this machine into the chat. */
@@ -74,9 +55,8 @@ async function openZip(path: string, bytes: number): Promise<Archive> {
       throw new UsageError(
         `${path} has over ${ENTRIES_MAX} files. Unpack it, and import the folder.`,
       );
+    if (!isInflated(entries, bytes)) return { entries, close: () => zip.close() };
     const unpacked = entries.reduce((sum, entry) => sum + entry.size, 0);
-    if (unpacked <= Math.max(HARMLESS_BYTES, bytes * GROWTH_MAX))
-      return { entries, close: () => zip.close() };
     throw new UsageError(
       `${path} has ${size(bytes)}, but unpacks to ${size(unpacked)}. No real export does.`,
     );
@@ -102,7 +82,7 @@ async function entriesOf(zip: yauzl.ZipFile, path: string): Promise<Entry[]> {
     };
     zip.on("error", reject).on("end", resolve);
     zip.on("entry", (entry: yauzl.Entry) => {
-      const name = String(entry.fileName).replaceAll("\\", "/").normalize("NFC");
+      const name = pathInZip(String(entry.fileName));
       const place = placeOf(entry);
       entries.push({ path: name, size: place.uncompressedSize, open: () => open(place) });
       readNext();

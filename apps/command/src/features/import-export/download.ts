@@ -1,13 +1,11 @@
 // Fetches a file that an export names. Anybody can write an export, so it can't choose the host.
 import { setTimeout as delay } from "node:timers/promises";
+import { Unavailable } from "@parley/slack/import";
 
 const SLACK = /(^|\.)(slack|slack-gov|slack-files|slack-edge)\.com$/;
 const REQUESTS_MAX = 6;
 const SILENCE_MS_MAX = 30_000;
 const PAUSE_S_MAX = 20;
-
-/** Its message is safe to show. */
-export class Unavailable extends Error {}
 
 /** `chosen` is an origin, which replaces Slack's. */
 export function isFileHost(url: URL, chosen: string | undefined): boolean {

@@ -1,86 +1,130 @@
-// `parley import slack`. It keeps nothing between runs: the servers know what they have.
+// `parley import slack`. The importer itself is in packages/slack, and the page uses it too.
 
+import { existsSync } from "node:fs";
 import { reasonOf } from "@parley/platform/errors";
 import { UsageError } from "@parley/platform/usage-error";
 import { ParleyError } from "@parley/protocol";
+import {
+  ImportRefused,
+  isGuest,
+  type Plan,
+  type PlannedPerson,
+  type RoomChoice,
+  SlackImport,
+} from "@parley/slack/import";
 import type { Connected } from "../../connect/connection.ts";
-import { size } from "../../text/format.ts";
+import { ask, isInteractive } from "../../framework/prompt.ts";
+import { printable, size } from "../../text/format.ts";
+import { printLines } from "../../text/lines.ts";
 import { openArchive } from "./archive.ts";
-import { Batches } from "./batches.ts";
-import { saidIn, turnsOf } from "./days.ts";
-import { Destination } from "./destination.ts";
-import { type FileFlags, Files } from "./files.ts";
-import { History } from "./history.ts";
-import { type DayFile, type Layout, layoutOf } from "./layout.ts";
-import { confirmedMapping, type Mapped, type MappingFlags } from "./mapping.ts";
-import { People } from "./people.ts";
+import { type FileFlags, fileHandling } from "./file-handling.ts";
+import { readMap, writeMap } from "./map-file.ts";
 import { Progress } from "./progress.ts";
-import { Report } from "./report.ts";
-import { Rooms } from "./rooms.ts";
+import { planJson, planLines, reportLines } from "./report.ts";
 
 const OWN_QUOTA =
   "all files pass through your own space, which is full. Raise it with `parley team file-quota --per-account`";
+const INVITE = "To let the new people in, run `parley import invite`.";
 
-interface Flags extends MappingFlags, FileFlags {
+interface Flags extends FileFlags {
   readonly path: string;
   readonly dryRun: boolean;
   readonly keepMembers: boolean;
+  readonly yes: boolean;
+  readonly map?: string;
+  readonly encoding?: string;
+  readonly room?: ReadonlyMap<string, RoomChoice>;
 }
 
 export async function importSlack(flags: Flags, { client, call, print }: Connected): Promise<void> {
+  const { dryRun: isDry, keepMembers } = flags;
   // Whoever may not import hears so at once.
   await call("findImported", {});
   if ((await call("getRetention")).keepMs > 0)
     throw new UsageError(
       "Retention would delete old messages as they arrive. Run `parley team retention --days 0`, and turn it on again afterwards.",
     );
-  const [to, report] = [new Destination(client, flags.dryRun), new Report()];
-  const archive = await openArchive(flags.path, report);
+  const [archive, progress] = [await openArchive(flags.path), new Progress()];
   try {
-    const layout = await layoutOf(archive.entries, report);
-    const mapping = await confirmedMapping(layout.people, flags, to, report);
-    Object.assign(report.counts, { people: layout.people.size, rooms: layout.rooms.size });
-    await bring(layout, mapping, flags, to, report).catch(stopped);
+    const importer = await SlackImport.open(archive.entries, client).catch(refused);
+    const notes: string[] = [];
+    const plan = await confirmed(await planOf(importer, flags, notes), flags, notes);
+    const onProgress = (share: number) => progress.show(share);
+    const options = { isDry, keepMembers, files: fileHandling(client, flags), onProgress };
+    const report = await importer
+      .run(plan, options)
+      .catch(stopped)
+      .finally(() => progress.end());
+    report.notes.unshift(...notes);
+    if (isDry && report.newFileBytes > 0)
+      report.notes.push(`The files to bring have ${size(report.newFileBytes)}.`);
+    const { skipped, done, counts } = report;
+    const planned = isDry && { plan: planJson(plan) };
+    print(
+      { dryRun: isDry, ...planned, notes: report.notes, skipped, ...done, ...counts },
+      isDry && planLines(plan),
+      reportLines(report, isDry),
+    );
+    if (!isDry && plan.people.some(({ why }) => why === "new"))
+      printLines([INVITE], process.stderr);
   } finally {
     archive.close();
   }
-  print(report.json(to.isDry), report.lines(to.isDry));
 }
 
-const bytesOf = (days: readonly DayFile[]) => days.reduce((sum, { entry }) => sum + entry.size, 0);
-
-async function bring(
-  layout: Layout,
-  mapping: readonly Mapped[],
-  flags: Flags,
-  to: Destination,
-  report: Report,
-): Promise<void> {
-  const people = new People(to, report);
-  const rooms = new Rooms(to, people, report);
-  await people.addListed(mapping);
-  await rooms.add([...layout.rooms.values()], flags.keepMembers);
-
-  const [batches, files] = [new Batches(to, report), new Files(to, layout.uploads, flags, report)];
-  const history = new History({ people, rooms, files, batches, report });
-  const [progress, allBytes] = [new Progress(), bytesOf(layout.days)];
-  let doneBytes = 0;
-  try {
-    for (const turn of turnsOf(layout.days)) {
-      const [all, bytes] = [await saidIn(turn, rooms, report), bytesOf(turn)];
-      for (const [at, said] of all.entries()) {
-        await history.add(said);
-        progress.show((doneBytes + (bytes * at) / all.length) / allBytes);
-      }
-      doneBytes += bytes;
-    }
-    await batches.flush();
-  } finally {
-    progress.end();
+async function planOf(importer: SlackImport, flags: Flags, notes: string[]): Promise<Plan> {
+  const { map: path, room: rooms } = flags;
+  const isToWrite = path !== undefined && flags.dryRun && !existsSync(path);
+  const file = path === undefined || isToWrite ? undefined : readMap(path, flags.encoding);
+  const plan = await importer.plan({ map: file?.rows, rooms }).catch(refused);
+  const problems = [...(file?.problems ?? []), ...plan.problems].sort((x, y) => x.line - y.line);
+  if (problems.length > 0) {
+    const lines = problems.map(({ line, message }) => `Line ${line}: ${message}`);
+    printLines(lines.map(printable), process.stderr);
+    throw new UsageError(`Nothing was imported. Correct ${path}, and run this again.`);
   }
-  await rooms.addMembers();
-  if (to.isDry && files.newBytes > 0)
-    report.notes.push(`The files to bring have ${size(files.newBytes)}.`);
+  if (isToWrite) {
+    writeMap(path, plan.people);
+    notes.push(`Wrote ${path}. Check it, and import with the same --map.`);
+  }
+  const unlisted = file ? plan.people.length - file.rows.length : 0;
+  if (unlisted > 0) notes.push(`People without a row in the map: ${unlisted}.`);
+  return plan;
+}
+
+async function confirmed(plan: Plan, { dryRun, yes, map }: Flags, notes: string[]): Promise<Plan> {
+  const matches = plan.people.filter(({ accountId }) => accountId > 0).map(matchLine);
+  const addresses = plan.people.filter(({ why, email }) => why === "new" && email !== "").length;
+  const lines = [
+    ...matches,
+    ...(addresses > 0 ? [`New accounts that sign-on finds by their address: ${addresses}.`] : []),
+  ];
+  if (dryRun || yes || map !== undefined) notes.push(...lines);
+  else if (lines.length > 0 && isInteractive()) {
+    printLines([planLines(plan), lines], process.stderr);
+    if (!/^y(es)?$/i.test(await ask("Is that right? [y/N] ")))
+      throw new UsageError(
+        "Nothing was imported. To say who is who, use --dry-run --map people.csv.",
+      );
+  } else if (matches.length > 0) {
+    throw new UsageError(
+      `Some people seem to have accounts here. ${matches[0]} See all with --dry-run, and confirm with --yes or --map.`,
+    );
+  } else {
+    if (addresses > 0)
+      notes.push("No addresses were stored. To add them, import again with --yes.");
+    return { ...plan, people: plan.people.map((one) => ({ ...one, email: "" })) };
+  }
+  return plan;
+}
+
+function matchLine({ id, fields, slackName, username }: PlannedPerson): string {
+  const who = `${isGuest(fields) ? "guest " : ""}${slackName} (${id})`;
+  return printable(`Slack's ${who} is the existing account ${username}.`);
+}
+
+function refused(cause: unknown): never {
+  throw cause instanceof ImportRefused ? new UsageError(printable(cause.message)) : cause;
 }
 
 function stopped(cause: unknown): never {

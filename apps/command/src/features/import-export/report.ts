@@ -1,45 +1,67 @@
-// What an import has found, and what it has left out.
+// An import's plan and its report, as the command prints them.
+import { RoomVisibility } from "@parley/protocol";
+import type { Plan, PlannedPerson, PlannedRoom, Report } from "@parley/slack/import";
 import { printable } from "../../text/format.ts";
-import { withoutTokens } from "./tokens.ts";
 
-const EXAMPLES_MAX = 20;
 const EXAMPLES_SHOWN = 3;
-const EXAMPLE_LENGTH_MAX = 200;
 
-export class Report {
-  /** Of the export, whether or not an earlier run has brought them. */
-  readonly counts = { files: 0, people: 0, rooms: 0, messages: 0, replies: 0, reactions: 0 };
-  /** Messages, by this run. */
-  readonly done = { added: 0, changed: 0 };
-  readonly notes: string[] = [];
-  readonly #skipped = new Map<string, { why: string; count: number; examples: string[] }>();
+const PERSON_WORDS: Readonly<Record<PlannedPerson["why"], string>> = {
+  new: "a new account",
+  imported: "as in an earlier import",
+  email: "an existing account with the same address",
+  username: "an existing account with the same username",
+  map: "an existing account that the map names",
+};
+const ROOM_WORDS: Readonly<Record<PlannedRoom["why"], string>> = {
+  new: "a new room",
+  imported: "as in an earlier import",
+  merge: "merged with the room of this name",
+  "rename-existing": "a new room; the one of this name is renamed",
+  "rename-imported": "a new room with a number, since the name is taken",
+};
 
-  skip(why: string, where: string): void {
-    const kind = this.#skipped.get(why) ?? { why, count: 0, examples: [] };
-    this.#skipped.set(why, kind);
-    kind.count += 1;
-    if (kind.count <= EXAMPLES_MAX)
-      kind.examples.push(withoutTokens(where).slice(0, EXAMPLE_LENGTH_MAX));
-  }
+const isNamed = ({ visibility }: PlannedRoom) =>
+  visibility !== RoomVisibility.ROOM_VISIBILITY_DIRECT;
 
-  json(dryRun: boolean): object {
-    const { notes, done, counts } = this;
-    return { dryRun, notes, skipped: [...this.#skipped.values()], ...done, ...counts };
-  }
+export function planJson({ people, rooms }: Plan): object {
+  return {
+    people: people.map(({ id, slackName, username, email, why }) => ({
+      slackId: id,
+      slackName,
+      username,
+      email,
+      why,
+    })),
+    rooms: rooms.map(({ source, name, why }) => ({ slackId: source.id, name, why })),
+  };
+}
 
-  lines(isDry: boolean): string[] {
-    const skipped = [...this.#skipped.values()].flatMap(({ why, count, examples }) => [
-      `${String(count).padStart(7)}  ${why}`,
-      `         ${examples.slice(0, EXAMPLES_SHOWN).join(", ")}${count > EXAMPLES_SHOWN ? ", …" : ""}`,
-    ]);
-    const { added, changed } = this.done;
-    return [
-      ...this.notes,
-      ...(skipped.length > 0 ? ["Skipped:", ...skipped] : []),
-      `The export has ${countsLine(this.counts)}.`,
-      isDry ? "Nothing was changed." : `Messages added: ${added}. Updated: ${changed}.`,
-    ].map(printable);
-  }
+export function planLines({ people, rooms }: Plan): string[] {
+  const personLine = ({ id, slackName, username, email, why }: PlannedPerson) => {
+    const address = why === "new" ? ` ${email ? `with ${email}` : "without an address"}` : "";
+    return `  ${slackName} (${id}) is ${username}: ${PERSON_WORDS[why]}${address}`;
+  };
+  const conversations = rooms.filter((room) => !isNamed(room)).length;
+  return [
+    "People:",
+    ...people.map(personLine),
+    "Rooms:",
+    ...rooms.filter(isNamed).map(({ name, why }) => `  #${name}: ${ROOM_WORDS[why]}`),
+    ...(conversations > 0 ? [`  Direct conversations: ${conversations}`] : []),
+  ].map(printable);
+}
+
+export function reportLines({ notes, skipped, counts, done }: Report, isDry: boolean): string[] {
+  const left = skipped.flatMap(({ why, count, examples }) => [
+    `${String(count).padStart(7)}  ${why}`,
+    `         ${examples.slice(0, EXAMPLES_SHOWN).join(", ")}${count > EXAMPLES_SHOWN ? ", …" : ""}`,
+  ]);
+  return [
+    ...notes,
+    ...(left.length > 0 ? ["Skipped:", ...left] : []),
+    `The export has ${countsLine(counts)}.`,
+    isDry ? "Nothing was changed." : `Messages added: ${done.added}. Updated: ${done.changed}.`,
+  ].map(printable);
 }
 
 export function countsLine(counts: Report["counts"]): string {

@@ -27,7 +27,7 @@ export const commands: Commands = {
         for (const file of files) {
           const name = emojiNameOf(basename(file));
           try {
-            const data = await readFileUpTo(givenPath(file), LIMITS.avatarBytesMax);
+            const data = await readFileUpTo(givenPath(file), LIMITS.customEmojiBytesMax);
             await call("addEmoji", { name, data });
             added.push(name);
           } catch (cause) {

@@ -3,7 +3,8 @@ export function emojiNameOf(typed: string): string {
   const stem = typed.trim().replace(/\.\w+$|^:|:$/g, "");
   return stem
     .normalize("NFKD")
-    .replace(/\p{M}/gu, "")
+    .replace(/(\p{Script=Latin})\p{M}+/gu, "$1")
+    .normalize("NFC")
     .replace(/[\s.]+/g, "_")
     .toLowerCase();
 }

@@ -145,7 +145,11 @@ function namesOn({ cells }: Row, { columns }: Layout): string[] {
   return cells.filter((_, at) => columns[at] !== undefined);
 }
 
-function checkEncoding(row: Row, cells: readonly string[], isWestern: (cell: string) => boolean) {
+export function checkEncoding(
+  row: Row,
+  cells: readonly string[],
+  isWestern: (cell: string) => boolean,
+) {
   const misread = row.isEncodingGuessed && cells.find((cell) => !isWestern(cell));
   if (!misread) return;
   throw new UsageError(

@@ -1,10 +1,9 @@
 // The records of one day, from all rooms, in the order of their times. Importing them so makes ids
 // rise with dates, and search lists its hits by id.
 
-import { reasonOf } from "@parley/platform/errors";
 import { ImportedKind } from "@parley/protocol";
-import { keyOfTs } from "@parley/slack";
-import { type Fields, fieldsOf, isFields, textOf } from "@parley/slack/values";
+import { keyOfTs } from "../ts.ts";
+import { type Fields, fieldsOf, isFields, textOf } from "../values.ts";
 import { type DayFile, listIn } from "./layout.ts";
 import type { Report } from "./report.ts";
 import type { Place, Rooms } from "./rooms.ts";
@@ -54,8 +53,8 @@ export async function saidIn(
   const read = async ({ room, entry }: DayFile): Promise<Said[]> => {
     const place = rooms.get(room.id);
     if (place === undefined) return [];
-    const records = await listIn(entry).catch((cause) => {
-      report.skip(`days whose file is ${reasonOf(cause)}`, entry.path);
+    const records = await listIn(entry).catch((cause: Error) => {
+      report.skip(`days whose file is ${cause.message}`, entry.path);
       return [];
     });
     return records.flatMap((record, at) => {
@@ -85,12 +84,17 @@ function meaningOf(place: Place, record: Fields): Said | undefined {
     const edited = fieldsOf(record.message).edited ?? { ts: record.ts };
     return { place, key, kind: isGone ? DELETION : EDIT, record: { ...after, edited } };
   }
+  // Slack's own notice of it has no words, and no place here unless people wrote in its thread.
+  const huddle =
+    subtype === "huddle_thread" && record.thread_ts ? { text: "Huddle", blocks: [] } : undefined;
+  if (huddle)
+    return { place, key: keyOfTs(record.ts), kind: MESSAGE, record: { ...record, ...huddle } };
   if (NOTICES.has(subtype) || NOTICE_PREFIXES.some((prefix) => subtype.startsWith(prefix)))
     return undefined;
   return {
     place,
     key: keyOfTs(record.ts),
-    kind: subtype === "tombstone" ? DELETION : MESSAGE,
+    kind: subtype === "tombstone" || fieldsOf(record.parley).deleted === true ? DELETION : MESSAGE,
     record,
   };
 }

@@ -1,8 +1,8 @@
 // What people wrote in Slack, as Markdown, so that it is a message like any other.
 
-import { cut } from "@parley/chat/text";
 import { type CardPart, CardPartKind, type CardSpan, LIMITS } from "@parley/protocol";
-import { partsOfMarkdown } from "@parley/slack";
+import { partsOfMarkdown } from "../rich-text.ts";
+import { cut, utf8Length } from "./text.ts";
 
 const { CARD_PART_KIND_QUOTE: QUOTE, CARD_PART_KIND_CODE: CODE } = CardPartKind;
 const FENCE = "```";
@@ -46,7 +46,7 @@ export function showsAlike(markdown: string, parts: readonly CardPart[]): boolea
 export function piecesOf(body: string): string[] {
   const pieces: string[] = [];
   let rest = body;
-  while (Buffer.byteLength(rest) > LIMITS.bodyBytesMax) {
+  while (utf8Length(rest) > LIMITS.bodyBytesMax) {
     const most = cut(rest, PIECE_BYTES);
     const gap = [most.lastIndexOf("\n"), most.lastIndexOf(" ")].find((at) => at > most.length / 2);
     const piece = most.slice(0, gap);

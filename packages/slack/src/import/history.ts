@@ -1,28 +1,32 @@
 // Turns records into messages, and counts them.
-import { cut } from "@parley/chat/text";
 import {
   Card,
   type CardPart,
+  IMPORTED_COPY_SUFFIX,
   ImportedKind,
   type ImportedMessage,
   LIMITS,
   type Reaction,
 } from "@parley/protocol";
-import type { Names } from "@parley/slack";
-import { emojiNamed, keyOfTs, msOfTs } from "@parley/slack";
-import { fieldsOf, isFields, listOf, textOf } from "@parley/slack/values";
+import { emojiNamed } from "../emoji.ts";
+import { keyOfTs, msOfTs } from "../ts.ts";
+import { fieldsOf, isFields, listOf, textOf } from "../values.ts";
 import type { Batches } from "./batches.ts";
 import type { Said } from "./days.ts";
-import { chunksOf } from "./destination.ts";
+import { chunksOf, type Destination } from "./destination.ts";
 import { type Brought, type Files, filesOf } from "./files.ts";
+import type { Followers } from "./followers.ts";
 import { markdownOf, piecesOf } from "./markdown.ts";
 import { authorOf, idsIn, type People } from "./people.ts";
+import type { References } from "./references.ts";
 import type { Report } from "./report.ts";
-import type { Place, Rooms } from "./rooms.ts";
+import type { Place } from "./rooms.ts";
+import { cut, utf8Length } from "./text.ts";
 import { ownWordingOf, type Wording, wordingOf } from "./wording.ts";
 
 const {
   IMPORTED_KIND_UNSPECIFIED: MESSAGE,
+  IMPORTED_KIND_EDIT: EDIT,
   IMPORTED_KIND_DELETION: DELETION,
   IMPORTED_KIND_MISSING_ROOT: MISSING_ROOT,
 } = ImportedKind;
@@ -31,10 +35,15 @@ const NO_FILES: Brought = { clientFileIds: [], notes: [], isWaiting: false };
 const EMPTY = "_(empty message)_";
 /** A repeat that comes later than so many messages is counted twice, though stored once. */
 const RECENT_MIN = 16_384;
+/** Messages that wait for the end, because they link to a later one (P11). */
+const WAITING_MAX = 10_000;
+const LOST_LINKS = "links to messages that are not here; they stay as they were, or become text";
 
 interface Parts {
   readonly people: People;
-  readonly rooms: Rooms;
+  readonly to: Destination;
+  readonly references: References;
+  readonly followers: Followers;
   readonly files: Files;
   readonly batches: Batches;
   readonly report: Report;
@@ -44,18 +53,13 @@ const whereIs = ({ place, key }: Said) => `${place.source.name} ${key}`;
 
 export class History {
   readonly #parts: Parts;
-  readonly #names: Names;
+  readonly #waiting: { said: Said; sent: ImportedMessage; notes: CardPart[] }[] = [];
   /** The counted reactions of each recent message, in two generations. */
   #recent = new Map<string, number>();
   #earlier = new Map<string, number>();
 
   constructor(parts: Parts) {
     this.#parts = parts;
-    this.#names = {
-      person: (id) => parts.people.get(id),
-      // Slack shows a private room's name only to its members.
-      room: (id) => (parts.rooms.get(id)?.isPublic ? parts.rooms.get(id) : undefined),
-    };
   }
 
   async add(said: Said): Promise<void> {
@@ -66,7 +70,14 @@ export class History {
     const { accountId } =
       known?.isNameless === false ? known : await people.addUnlisted(author, record);
     const blank = blankOf(said, accountId);
-    if (kind === MESSAGE) this.#count(said, blank.threadKey !== "");
+    if (isFields(record.parley)) {
+      const roomThere = fieldsOf(place.source.fields.parley).id;
+      for (const seq of [record.parley.seq, record.parley.copy_seq])
+        this.#parts.references.noteKey(roomThere, seq, said.key);
+    }
+    // A huddle stands in the room for its thread, but is nobody's message.
+    if (kind === MESSAGE && record.subtype !== "huddle_thread")
+      this.#count(said, blank.threadKey !== "");
     if (
       kind === MESSAGE &&
       blank.threadKey !== "" &&
@@ -80,28 +91,53 @@ export class History {
     else await this.#addParts(said, blank);
   }
 
+  /** Stores what is left. All messages are there now, so links to later ones find them. */
+  async finish(): Promise<void> {
+    const { batches, references, report } = this.#parts;
+    await batches.flush();
+    for (const { said, sent, notes } of this.#waiting.splice(0)) {
+      const { body, card } = await references.read(() => this.#wordingOf(said, notes));
+      if (references.missing > 0) report.skip(LOST_LINKS, whereIs(said));
+      const edit = { ...sent, kind: EDIT, body, card: card ? Card.encode(card).finish() : NO_CARD };
+      if (body !== sent.body && piecesOf(body).length === 1)
+        await batches.add(edit, said.place.name);
+    }
+    await batches.flush();
+  }
+
   /** One message, and its sequels if it has too many words or files. */
   async #addParts(said: Said, blank: ImportedMessage): Promise<void> {
-    const { batches, files } = this.#parts;
+    const { to, batches, files, references, report } = this.#parts;
     const { place, key, record } = said;
     const [firstFiles, ...moreFiles] = chunksOf(filesOf(record), LIMITS.filesPerMessageMax);
     const first = firstFiles
       ? await files.bring(firstFiles, `${place.source.id} ${key}`, whereIs(said))
       : NO_FILES;
-    const { body, card, mentionIds } = this.#wordingOf(said, first.notes);
+    const wording = await references.read(() => this.#wordingOf(said, first.notes), key);
+    const { body, card, mentionIds, mentionedAs, previews, problem } = wording;
+    if (problem) report.skip(problem, whereIs(said));
+    const lacksLink = references.missing > 0 && !to.isDry;
     const [start = "", ...moreWords] = piecesOf(body);
     const whole: ImportedMessage = {
       ...blank,
       body: start.trim() === "" && first.clientFileIds.length === 0 ? EMPTY : start,
       card: card ? Card.encode(card).finish() : NO_CARD,
       mentionIds,
+      mentionedAs,
+      previews,
       replyToKey: keyOfTs(fieldsOf(record.parley).reply_to),
       reactions: record.reactions ? await this.#reactionsOf(said) : [],
       pinned: idsIn(record.pinned_to).length > 0 || place.pins.has(key),
       clientFileIds: first.clientFileIds,
       sequels: moreWords.length + moreFiles.length,
     };
+    const copy = record.subtype === "thread_broadcast" && (await this.#copyOf(whole));
     await batches.add(whole, place.name);
+    if (copy) await batches.add(copy, place.name);
+    if (lacksLink && this.#waiting.length < WAITING_MAX && moreWords.length === 0)
+      this.#waiting.push({ said, sent: whole, notes: first.notes });
+    else if (lacksLink) report.skip(LOST_LINKS, whereIs(said));
+    if (record.thread_ts && said.kind === MESSAGE) this.#follow(said, whole);
     if (first.isWaiting) await batches.flush().then(() => files.release(first.clientFileIds));
     for (const [at, part] of [...moreWords, ...moreFiles].entries()) {
       const isText = typeof part === "string";
@@ -123,21 +159,43 @@ export class History {
     }
   }
 
-  #wordingOf(said: Said, notes: CardPart[]): Wording {
-    const { people, rooms, report } = this.#parts;
-    const { record } = said;
+  /** A reply that an earlier release has imported gets none, since it would stand at the end. */
+  async #copyOf(reply: ImportedMessage): Promise<ImportedMessage | undefined> {
+    const { roomId, threadKey, body } = reply;
+    const key = reply.key + IMPORTED_COPY_SUFFIX;
+    if (threadKey === "" || body.trim() === "" || roomId === 0) return undefined;
+    const queries = [reply.key, key].map((messageKey) => ({ roomId, messageKey }));
+    const [known, copied] = await this.#parts.to.find(queries);
+    if (!this.#parts.to.isUpgraded || (known?.byKey && !copied?.byKey)) return undefined;
+    const bare = { reactions: [], pinned: false, clientFileIds: [], sequels: 0 };
+    return { ...reply, ...bare, key, threadKey: "", replyToKey: threadKey };
+  }
+
+  /** As here: a thread's first author, those who reply, and those whom a reply mentions. */
+  #follow(
+    { record }: Said,
+    { roomId, key, threadKey, authorId, mentionIds }: ImportedMessage,
+  ): void {
+    const { people, followers } = this.#parts;
+    if (people.listsFollows) return;
+    const starter = people.get(textOf(record.parent_user_id))?.accountId ?? 0;
+    for (const accountId of threadKey ? [starter, authorId, ...mentionIds] : [authorId])
+      followers.add(accountId, roomId, threadKey || key);
+  }
+
+  #wordingOf({ record }: Said, notes: CardPart[]): Wording & { problem?: string } {
+    const { people, references } = this.#parts;
     try {
       const wording = isFields(record.parley)
-        ? ownWordingOf(record, notes, people, rooms)
-        : wordingOf(record, notes, this.#names);
+        ? ownWordingOf(record, notes, people, references)
+        : wordingOf(record, notes, references);
       if (wording.card && Card.encode(wording.card).finish().length > LIMITS.cardBytesMax)
         throw new RangeError();
-      if (wording.isCut)
-        report.skip("the ends of messages that are longer than Slack allows", whereIs(said));
-      return wording;
+      if (!wording.isCut) return wording;
+      return { ...wording, problem: "the ends of messages that are longer than Slack allows" };
     } catch {
-      report.skip("layouts that can't be read; the text is kept", whereIs(said));
-      return wordingOf({ text: record.text }, notes, this.#names);
+      const problem = "layouts that can't be read; the text is kept";
+      return { ...wordingOf({ text: record.text }, notes, references), problem };
     }
   }
 
@@ -188,7 +246,7 @@ export class History {
 function emojiOf(name: string, exact: string): string {
   const { emojiBytesMax: max } = LIMITS;
   const known = exact || emojiNamed(name);
-  if (known && Buffer.byteLength(known) <= max && !/\s/.test(known)) return known;
+  if (known && utf8Length(known) <= max && !/\s/.test(known)) return known;
   return `:${cut(name.replace(/::skin-tone.*|\s/g, ""), max - 2)}:`;
 }
 

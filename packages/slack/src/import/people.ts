@@ -1,11 +1,12 @@
 // The accounts of an export's people, and of those whom only its messages name.
-import { createHash } from "node:crypto";
+
 import { type ImportedStanding, type ImportPersonRequest, ParleyError } from "@parley/protocol";
-import { type Fields, fieldsOf, isTrue, textOf } from "@parley/slack/values";
-import { AT_ONCE, chunksOf, type Destination, shortText } from "./destination.ts";
+import { type Fields, fieldsOf, isTrue, textOf } from "../values.ts";
+import type { Destination } from "./destination.ts";
 import { isSlackId } from "./layout.ts";
-import { isGuest, type Mapped, personKey } from "./mapping.ts";
+import { isGuest, type PlannedPerson, personKey } from "./plan-people.ts";
 import type { Report } from "./report.ts";
+import { hashOf, shortText } from "./text.ts";
 
 const SLACKBOT = "USLACKBOT";
 const UNFIT_NAME = ["USERNAME_TAKEN", "INVALID_ARGUMENT", "TOO_LARGE"];
@@ -27,6 +28,8 @@ function wordsFor({ deactivated, guest, bot }: ImportedStanding): string {
 export class People {
   /** For an export of Parley's: the accounts' ids here, by their ids there. */
   readonly moved = new Map<unknown, number>();
+  /** Otherwise people follow the threads that they took part in. */
+  listsFollows = false;
   readonly #to: Destination;
   readonly #report: Report;
   readonly #byId = new Map<string, Person>();
@@ -40,8 +43,8 @@ export class People {
     return this.#byId.get(id);
   }
 
-  async addListed(all: readonly Mapped[]): Promise<void> {
-    const add = async ({ id, fields, accountId, account, email }: Mapped) => {
+  async addListed(all: readonly PlannedPerson[]): Promise<void> {
+    const add = async ({ id, fields, accountId, account, email }: PlannedPerson) => {
       const [profile, own] = [fieldsOf(fields.profile), fieldsOf(fields.parley)];
       const bot = isTrue(fields.is_bot) || id === SLACKBOT;
       const standing = {
@@ -62,9 +65,12 @@ export class People {
       if (there !== here)
         this.#report.notes.push(`${person.username} is ${there} in the export, but ${here} here.`);
       if (bot && profile.bot_id) this.#byId.set(textOf(profile.bot_id), person);
+      if (isTrue(profile.is_custom_image) || profile.image_original)
+        this.#report.skip("profile pictures", shortText(fields.name));
+      this.listsFollows ||= Array.isArray(own.follows);
       this.moved.set(own.id, person.accountId);
     };
-    for (const some of chunksOf(all, AT_ONCE)) await Promise.all(some.map(add));
+    await this.#to.each(all, add);
   }
 
   /** A deactivated guest or bot, unless they are known. `record` is a message of theirs. */
@@ -116,7 +122,7 @@ export class People {
 
 /** Some bots have only a name, which may be any text. */
 function keyOf(id: string): string {
-  return personKey(isSlackId(id) ? id : createHash("sha256").update(id).digest("hex"));
+  return personKey(isSlackId(id) ? id : hashOf(id, "hex"));
 }
 
 export function authorOf({ user, comment, bot_id, username }: Fields): string {

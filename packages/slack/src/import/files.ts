@@ -1,17 +1,12 @@
 // A message's files: from the export if it has them, or else from Slack. One that can't be had
 // leaves a note, which a later run replaces.
-import { createHash, randomUUID } from "node:crypto";
-import { type FileHandle, open, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { uploadStream } from "@parley/client/files";
 import { type CardPart, CardPartKind, ParleyError } from "@parley/protocol";
-import { partOf, span, urlOf } from "@parley/slack";
-import { type Fields, isTrue, listOf, textOf } from "@parley/slack/values";
-import type { Entry } from "./archive.ts";
-import { type Destination, shortText } from "./destination.ts";
-import { download, isFileHost, Unavailable } from "./download.ts";
+import { partOf, span, urlOf } from "../draft.ts";
+import { type Fields, isTrue, listOf, parsedUrl, textOf } from "../values.ts";
+import type { Destination } from "./destination.ts";
+import type { Entry } from "./entries.ts";
 import type { Report } from "./report.ts";
+import { hashOf, shortText } from "./text.ts";
 import { withoutTokens } from "./tokens.ts";
 
 /** The most that any cluster takes. */
@@ -25,9 +20,20 @@ const OWN_FAULTS = [
   "FILE_NOT_FOUND",
 ];
 
-export interface FileFlags {
-  readonly files: boolean;
-  readonly fileHost?: string;
+/** Its message is safe to show. */
+export class Unavailable extends Error {}
+
+/** What differs between the command and the page. */
+export interface FileHandling {
+  /** The end of a sentence, if nothing is fetched from this address. */
+  obstacleTo(url: URL): string | undefined;
+  /** `isPage`: the file itself is HTML. */
+  download?(url: URL, isPage: boolean): AsyncIterable<Uint8Array>;
+  /** Takes all the bytes, and then uploads them. */
+  upload(
+    file: { clientFileId: string; name: string },
+    bytes: AsyncIterable<Uint8Array>,
+  ): Promise<void>;
 }
 
 export interface Brought {
@@ -37,47 +43,46 @@ export interface Brought {
   isWaiting: boolean;
 }
 
-export function filesOf({ files, file, subtype }: Fields): Fields[] {
-  return listOf(files ?? (subtype === "file_share" ? file : undefined)).slice(0, FILES_MAX);
+/** Its own, and then those of the messages that it shares. */
+export function filesOf({ files, file, subtype, attachments }: Fields): Fields[] {
+  const own = listOf(files ?? (subtype === "file_share" ? file : undefined));
+  const shared = listOf(attachments).flatMap((one) => listOf(one.files));
+  return [...own, ...shared].slice(0, FILES_MAX);
 }
 
 const isExternal = (file: Fields) => file.mode === "external" || isTrue(file.is_external);
 const nameOf = (file: Fields) => shortText(file.name || file.title).trim();
 const addressOf = (file: Fields) =>
-  URL.parse(textOf(file.url_private_download || file.url_private));
+  parsedUrl(textOf(file.url_private_download || file.url_private));
 
 export class Files {
-  /** Of those that no earlier run has brought, as the export gives them. */
-  newBytes = 0;
   readonly #to: Destination;
   readonly #inside: ReadonlyMap<string, Entry>;
-  readonly #flags: FileFlags;
+  readonly #handling: FileHandling;
   readonly #report: Report;
 
   constructor(
     to: Destination,
     inside: ReadonlyMap<string, Entry>,
-    flags: FileFlags,
+    handling: FileHandling,
     report: Report,
   ) {
     this.#to = to;
     this.#inside = inside;
-    this.#flags = flags;
+    this.#handling = handling;
     this.#report = report;
   }
 
   /** Frees those whose message was refused. Attached ones stay. */
   async release(ids: readonly string[]): Promise<void> {
     for (const clientFileId of this.#to.isDry ? [] : ids)
-      await this.#to.client.call("cancelUpload", { clientFileId });
+      await this.#to.chat.call("cancelUpload", { clientFileId });
   }
 
   /** `message` is the same in every run, and `where` is for the report. */
   async bring(files: readonly Fields[], message: string, where: string): Promise<Brought> {
     const keyOf = (file: Fields, at: number) =>
-      createHash("sha256")
-        .update(`${message} ${textOf(file.id) || at}`)
-        .digest("base64url");
+      hashOf(`${message} ${textOf(file.id) || at}`, "base64url");
     const byKey = [...new Map(files.map((file, at) => [keyOf(file, at), file]))];
     const known = await this.#to.find(byKey.map(([key]) => ({ key })));
     const brought: Brought = { clientFileIds: [], notes: [], isWaiting: false };
@@ -106,30 +111,16 @@ export class Files {
     if (this.#inside.has(textOf(file.id))) return undefined;
     const url = addressOf(file);
     if (url === null) return "the export has neither them nor their address";
-    if (!this.#flags.files) return "not fetched, because of --no-files";
-    return isFileHost(url, this.#flags.fileHost)
-      ? undefined
-      : "on a host that files are not fetched from";
+    return this.#handling.obstacleTo(url);
   }
 
   /** Resolves with the problem, if it is only this file's. */
   async #copy(file: Fields, clientFileId: string): Promise<string | undefined> {
-    this.newBytes += Number(textOf(file.size)) || 0;
+    this.#report.newFileBytes += Number(textOf(file.size)) || 0;
     if (this.#to.isDry) return undefined;
-    // Unnamed at once, so that even a kill leaves nothing.
-    const path = join(tmpdir(), `parley-${randomUUID()}`);
-    const copy = await open(path, "wx+", 0o600);
     try {
-      await rm(path);
-      const size = await fill(copy, this.#bytesOf(file), Number(textOf(file.size)));
-      const read = async (offset: number, length: number) =>
-        (await copy.read(new Uint8Array(length), 0, length, offset)).buffer;
-      await uploadStream(this.#to.client, {
-        clientFileId,
-        name: nameOf(file) || "file",
-        size,
-        read,
-      });
+      const bytes = sized(this.#bytesOf(file), Number(textOf(file.size)));
+      await this.#handling.upload({ clientFileId, name: nameOf(file) || "file" }, bytes);
       return undefined;
     } catch (cause) {
       if (
@@ -138,8 +129,6 @@ export class Files {
       )
         return cause.message;
       throw cause;
-    } finally {
-      await copy.close();
     }
   }
 
@@ -149,7 +138,7 @@ export class Files {
     try {
       yield* entry
         ? await entry.open()
-        : download(addressOf(file) as URL, this.#flags.fileHost, isPage);
+        : (this.#handling.download?.(addressOf(file) as URL, isPage) ?? []);
     } catch (cause) {
       // Another error's words may hold the address, and with it the token.
       throw cause instanceof Unavailable
@@ -159,21 +148,19 @@ export class Files {
   }
 }
 
-/** Resolves with the size. `expected` is NaN or 0 if the export doesn't say. */
-async function fill(
-  copy: FileHandle,
+/** `expected` is NaN or 0 if the export doesn't say. */
+async function* sized(
   bytes: AsyncIterable<Uint8Array>,
   expected: number,
-): Promise<number> {
+): AsyncGenerator<Uint8Array> {
   let size = 0;
   for await (const chunk of bytes) {
     size += chunk.length;
     if (size > (expected || BYTES_MAX)) break;
-    await copy.appendFile(chunk);
+    yield chunk;
   }
   if (size > BYTES_MAX || size !== (expected || size))
     throw new Unavailable("not of the size that the export gives");
-  return size;
 }
 
 function noteOf(file: Fields): CardPart[] {

@@ -1,20 +1,20 @@
 // Where an export has its people, rooms, days and files.
 
-import { attempt, reasonOf } from "@parley/platform/errors";
-import { UsageError } from "@parley/platform/usage-error";
-import { type Fields, isFields, textOf } from "@parley/slack/values";
-import { printable, size } from "../../text/format.ts";
-import type { Entry } from "./archive.ts";
+import { type Fields, isFields, textOf } from "../values.ts";
+import { type Entry, ImportRefused, textIn } from "./entries.ts";
 import type { Report } from "./report.ts";
 import { MAYBE_TOKEN, tokenRemover } from "./tokens.ts";
 
-const JSON_BYTES_MAX = 256 * 2 ** 20;
+const JSON_MIB_MAX = 256;
 const ROOM_LISTS = ["channels", "groups", "mpims", "dms"] as const;
 const LIST = /^(.*\/|)(channels|groups|mpims|dms|org_users)\.json$/;
 /** Enterprise Grid has a folder for each workspace. */
 const WORKSPACE = /^teams\/[^/]+\//;
 const DAY = /^(.+)\/(\d{4}-\d\d-\d\d)\.json$/;
 const UPLOAD = /(?:^|\/)(?:__uploads\/([^/]+)\/|attachments\/(F[A-Z\d]+)-)[^/]+$/;
+
+const LOGS = "integration_logs.json";
+const EMPTY_LIST_BYTES = 5;
 
 export interface SlackRoom {
   readonly id: string;
@@ -35,6 +35,8 @@ export interface Layout {
   readonly people: Map<string, Fields>;
   readonly rooms: Map<string, SlackRoom>;
   readonly uploads: Map<string, Entry>;
+  /** Only an export of Parley's has user groups. */
+  readonly groups: Fields[];
   /** Oldest first. */
   readonly days: DayFile[];
 }
@@ -43,20 +45,26 @@ export const isSlackId = (id: string) => /^[\w.-]{1,64}$/.test(id);
 
 /** Rejects with the end of a sentence about the file, which never quotes it. */
 export async function listIn(entry: Entry): Promise<unknown[]> {
-  if (entry.size > JSON_BYTES_MAX) throw new Error(`larger than ${size(JSON_BYTES_MAX)}`);
-  const chunks = await entry
-    .open()
-    .then((stream) => stream.toArray())
-    .catch(() => Promise.reject(new Error("damaged or encrypted")));
-  const text = String(Buffer.concat(chunks)).replace(/^\ufeff/, "");
-  const list = attempt(() => JSON.parse(text, MAYBE_TOKEN.test(text) ? tokenRemover : undefined));
-  if (Array.isArray(list)) return list;
+  if (entry.size > JSON_MIB_MAX * 2 ** 20) throw new Error(`larger than ${JSON_MIB_MAX}.0 MiB`);
+  const text = await textIn(entry).catch(() => Promise.reject(new Error("damaged or encrypted")));
+  try {
+    const list: unknown = JSON.parse(text, MAYBE_TOKEN.test(text) ? tokenRemover : undefined);
+    if (Array.isArray(list)) return list;
+  } catch {
+    // The parser's own words quote the file.
+  }
   throw new Error("not a list in JSON");
 }
 
 export async function layoutOf(entries: readonly Entry[], report: Report): Promise<Layout> {
   const unread = underRoot(entries);
-  const layout: Layout = { people: new Map(), rooms: new Map(), uploads: new Map(), days: [] };
+  const layout: Layout = {
+    people: new Map(),
+    rooms: new Map(),
+    uploads: new Map(),
+    groups: [],
+    days: [],
+  };
   const folders = new Map<string, SlackRoom>();
   const take = async (path: string) => {
     const entry = unread.get(path);
@@ -79,6 +87,9 @@ export async function layoutOf(entries: readonly Entry[], report: Report): Promi
       }
     }
   }
+  layout.groups.push(...(await take("usergroups.json")));
+  // An export of Parley's has an empty one.
+  if ((unread.get(LOGS)?.size ?? 0) <= EMPTY_LIST_BYTES) unread.delete(LOGS);
   for (const [path, entry] of unread) {
     const [, folder = "", date] = DAY.exec(path) ?? [];
     const [room, fileId] = [folders.get(folder), UPLOAD.exec(path)?.slice(1).join("")];
@@ -103,10 +114,10 @@ function underRoot(entries: readonly Entry[]): Map<string, Entry> {
     .sort((x, y) => x.length - y.length)
     .filter((one, at, [first = ""]) => at === 0 || !one.startsWith(first));
   if (root === undefined)
-    throw new UsageError("This is no export of Slack's: it has no channels.json.");
+    throw new ImportRefused("This is no export of Slack's: it has no channels.json.");
   if (other !== undefined)
-    throw new UsageError(
-      printable(`This holds several exports, such as ${root} and ${other}. Import one at a time.`),
+    throw new ImportRefused(
+      `This holds several exports, such as ${root} and ${other}. Import one at a time.`,
     );
   const inside = entries.filter(({ path }) => path.startsWith(root));
   return new Map(inside.map((entry) => [entry.path.slice(root.length), entry]));
@@ -114,8 +125,8 @@ function underRoot(entries: readonly Entry[]): Map<string, Entry> {
 
 /** Without one of these lists, authors or whole rooms would be wrong for good. */
 async function recordsIn(entry: Entry, report: Report): Promise<Fields[]> {
-  const all = await listIn(entry).catch((cause) => {
-    throw new UsageError(`${printable(entry.path)} is ${reasonOf(cause)}. Nothing was imported.`);
+  const all = await listIn(entry).catch((cause: Error) => {
+    throw new ImportRefused(`${entry.path} is ${cause.message}. Nothing was imported.`);
   });
   return all.filter((record, at): record is Fields => {
     const hasId = isFields(record) && isSlackId(textOf(record.id));

@@ -1,13 +1,19 @@
 // Sends messages in order. One batch is under way while the next one is filled.
 
-import { setImmediate } from "node:timers/promises";
 import { type ImportedMessage, LIMITS } from "@parley/protocol";
 import type { Destination } from "./destination.ts";
 import type { Report } from "./report.ts";
+import { utf8Length } from "./text.ts";
 
 /** With the message that exceeds it, a batch still fits a frame. */
 const BYTES_MAX = LIMITS.clientFrameBytesMax * 0.75;
 const TURNS_TO_SEND = 4;
+
+/** A page's socket needs none, and its timers are slow while the tab is hidden. */
+function nextTurn(): Promise<void> | undefined {
+  const { setImmediate } = globalThis as { setImmediate?: (then: () => void) => unknown };
+  return setImmediate && new Promise((resolve) => setImmediate(resolve));
+}
 
 export class Batches {
   readonly #to: Destination;
@@ -25,8 +31,9 @@ export class Batches {
   async add(message: ImportedMessage, roomName: string): Promise<void> {
     const { body, card, reactions, mentionIds, clientFileIds } = message;
     const ids = reactions.reduce((sum, { count }) => sum + 5 + count, mentionIds.length);
-    this.#bytes +=
-      128 + Buffer.byteLength(body) + card.length + 8 * ids + 64 * clientFileIds.length;
+    const { previews, mentionedAs } = message;
+    this.#bytes += 1_024 * (previews?.links.length ?? 0) + 70 * (mentionedAs?.names.length ?? 0);
+    this.#bytes += 128 + utf8Length(body) + card.length + 8 * ids + 64 * clientFileIds.length;
     this.#roomNames.set(message.roomId, roomName);
     if (this.#messages.push(message) === LIMITS.importMessagesMax || this.#bytes >= BYTES_MAX)
       await this.send();
@@ -40,7 +47,7 @@ export class Batches {
     // The next call throws it.
     this.#underWay.catch(() => {});
     // It must reach the socket before filling the next one occupies the thread.
-    for (let turn = 0; turn < TURNS_TO_SEND; turn += 1) await setImmediate();
+    for (let turn = 0; turn < TURNS_TO_SEND; turn += 1) await nextTurn();
   }
 
   /** Resolves once all are stored. */

@@ -1,17 +1,22 @@
 // An export's rooms, and their members.
 import {
+  type CardSpan,
   type ImportedMember,
   LIMITS,
   ParleyError,
   RoomRole,
   RoomVisibility,
 } from "@parley/protocol";
-import { Draft, keyOfTs, msOfTs, NO_NAMES, spansOfMrkdwn } from "@parley/slack";
-import { fieldsOf, isFields, isTrue, listOf, textOf } from "@parley/slack/values";
-import { AT_ONCE, chunksOf, type Destination, shortText } from "./destination.ts";
+import { Draft, type Names } from "../draft.ts";
+import { spansOfMrkdwn } from "../mrkdwn.ts";
+import { keyOfTs, msOfTs } from "../ts.ts";
+import { fieldsOf, isFields, isTrue, listOf, textOf } from "../values.ts";
+import { chunksOf, type Destination } from "./destination.ts";
 import type { SlackRoom } from "./layout.ts";
 import { idsIn, type People } from "./people.ts";
+import type { PlannedRoom } from "./plan-rooms.ts";
 import type { Report } from "./report.ts";
+import { cut, shortText, utf8Length } from "./text.ts";
 
 const {
   ROOM_VISIBILITY_PUBLIC: PUBLIC,
@@ -29,27 +34,29 @@ const OWN_FAULTS = [
 const FORMER_MEMBERS =
   "private rooms whose news would reach people who have left; remove them, or use --keep-members";
 
+/** See References. */
+interface Reading extends Names {
+  read(reading: () => string): Promise<string>;
+}
+
 export interface Place {
   readonly id: number;
   readonly name: string;
   readonly source: SlackRoom;
   readonly isPublic: boolean;
+  readonly isDirect: boolean;
   /** The keys of its pinned messages. */
   readonly pins: ReadonlySet<string>;
 }
 
-function visibilityOf({ list, fields }: SlackRoom): RoomVisibility {
-  if (list === "channels") return isTrue(fields.is_private) ? PRIVATE : PUBLIC;
-  return list === "groups" || idsIn(fields.members).length > LIMITS.groupMembersMax
-    ? PRIVATE
-    : DIRECT;
-}
-
-function topicOf({ fields: { topic, purpose } }: SlackRoom): string {
-  const text = shortText(fieldsOf(topic).value || fieldsOf(purpose).value);
-  return spansOfMrkdwn(new Draft(NO_NAMES, false), text, "title")
-    .map((span) => span.text)
-    .join("");
+/** Its topic and its purpose. A topic has no links, so a labelled one shows its address too. */
+function topicOf({ fields: { topic, purpose } }: SlackRoom, names: Names): string {
+  const texts = [topic, purpose].map((one) => shortText(fieldsOf(one).value).trim());
+  const shown = ({ text, url }: CardSpan) =>
+    /^https?:/.test(url) && !url.includes(text) ? `${text} (${url})` : text;
+  const read = (text: string) =>
+    spansOfMrkdwn(new Draft(names, false), text, "title").map(shown).join("");
+  return [...new Set(texts)].filter(Boolean).map(read).join(" · ");
 }
 
 export class Rooms {
@@ -71,55 +78,83 @@ export class Rooms {
     return this.#byId.get(id);
   }
 
-  add(all: readonly SlackRoom[], keepMembers: boolean): Promise<void> {
-    return this.#each(all, (room) => this.#add(room, keepMembers));
+  async add(all: readonly PlannedRoom[], references: Reading, keepMembers: boolean): Promise<void> {
+    // The rooms have no ids yet, and a topic needs only their names.
+    const open = all.filter(({ visibility }) => visibility === PUBLIC);
+    const byId = new Map(open.map(({ source, name }) => [source.id, { id: 0, name }]));
+    const names: Names = { person: (id) => references.person(id), room: (id) => byId.get(id) };
+    const topics = new Map<PlannedRoom, string>();
+    for (const room of all)
+      topics.set(room, await references.read(() => topicOf(room.source, names)));
+    await this.#each(all, (room) => this.#add(room, topics.get(room) ?? "", keepMembers));
   }
 
-  addMembers(): Promise<void> {
-    const named = [...this.#byId.values()]
-      .map(({ source }) => source)
-      .filter((room) => visibilityOf(room) !== DIRECT);
-    return this.#each(named, async (room) => {
-      const roomId = this.get(room.id)?.id ?? 0;
-      for (const members of chunksOf(this.#membersOf(room), LIMITS.importItemsMax))
+  /** Resolves with the ids of the rooms that have their members now. */
+  async addMembers(): Promise<Set<number>> {
+    const done = new Set<number>();
+    await this.#each([...this.#byId.values()], async ({ id: roomId, source, isDirect }) => {
+      for (const members of isDirect
+        ? []
+        : chunksOf(this.#membersOf(source), LIMITS.importItemsMax))
         await this.#to.write("importMembers", { roomId, members });
+      if (isTrue(fieldsOf(source.fields.parley).hold))
+        await this.#to.write("setRetention", { roomId, hold: true });
+      done.add(roomId);
     });
+    return done;
   }
 
-  async #each(all: readonly SlackRoom[], step: (room: SlackRoom) => Promise<void>): Promise<void> {
-    const tried = (room: SlackRoom) =>
+  #each<Room extends { source: SlackRoom }>(
+    all: readonly Room[],
+    step: (room: Room) => Promise<void>,
+  ): Promise<void> {
+    return this.#to.each(all, (room) =>
       step(room).catch((cause) => {
         if (!(cause instanceof ParleyError && OWN_FAULTS.includes(cause.reason))) throw cause;
-        this.#report.skip(`rooms: ${cause.message}`, room.name);
-      });
-    for (const some of chunksOf(all, AT_ONCE)) await Promise.all(some.map(tried));
+        this.#report.skip(`rooms: ${cause.message}`, room.source.name);
+      }),
+    );
   }
 
-  async #add(source: SlackRoom, keepMembers: boolean): Promise<void> {
+  /** Gives the room the first free name of name-old, name-old-2 and so on. */
+  async #renameExisting(roomId: number, name: string): Promise<void> {
+    for (let number = 1; ; number += 1) {
+      const end = number === 1 ? "-old" : `-old-${number}`;
+      const old = cut(name, LIMITS.roomNameBytesMax - end.length) + end;
+      try {
+        await this.#to.write("updateRoom", { roomId, name: old });
+        this.#report.notes.push(`The #${name} that was here gets the name #${old}.`);
+        return;
+      } catch (cause) {
+        if (ParleyError.from(cause).reason !== "ROOM_NAME_TAKEN") throw cause;
+      }
+    }
+  }
+
+  async #add(room: PlannedRoom, topic: string, keepMembers: boolean): Promise<void> {
+    const { source, key, name, visibility, why, taken } = room;
     const { fields } = source;
     const own = fieldsOf(fields.parley);
-    const [key, name, visibility] = [
-      // A part of a room is a room of its own, or its members would get the rest one day.
-      `slack room ${source.id} ${textOf(own.begins_after)}`.trim(),
-      shortText(own.name || source.name),
-      visibilityOf(source),
-    ];
+    if (why === "rename-existing" && taken) await this.#renameExisting(taken.roomId, name);
+    if (utf8Length(topic) > LIMITS.topicBytesMax)
+      this.#report.skip("the ends of long topics", name);
     const accountIds: number[] = [];
     for (const id of visibility === DIRECT ? idsIn(fields.members) : [])
       accountIds.push((await this.#people.addUnlisted(id)).accountId);
     await this.#to.write("importRoom", {
       ...{ key, name, visibility, accountIds },
-      topic: shortText(own.topic) || topicOf(source),
+      topic: shortText(own.topic) || topic,
+      merge: why === "merge",
       createdAtMs: msOfTs(fields.created),
       archived: isTrue(fields.is_archived),
       announcements: isTrue(own.announcements),
       historyOpen: own.history_open !== false,
     });
     const isPublic = visibility === PUBLIC;
-    const [found] = await this.#to.find([{ key, roomName: isPublic ? name : "" }]);
-    if (found?.id && !found.byKey)
+    const [found] = await this.#to.find([{ key }]);
+    if (why === "rename-imported" && !found?.byKey)
       this.#report.notes.push(`The name #${name} is taken, so that room gets a number.`);
-    else if (isPublic && found?.id && found.name !== name)
+    else if (isPublic && found?.byKey && found.name !== name)
       this.#report.notes.push(`#${name} is #${found.name} here.`);
     const former =
       visibility === PRIVATE && !keepMembers ? this.#unlisted(source, found?.members) : [];
@@ -133,6 +168,7 @@ export class Rooms {
       name: found?.name || name,
       source,
       isPublic,
+      isDirect: visibility === DIRECT,
       pins,
     });
     this.moved.set(own.id, found?.id ?? 0);

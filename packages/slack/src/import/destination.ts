@@ -1,5 +1,4 @@
 // The cluster, as an import talks to it.
-import type { ParleyClient } from "@parley/client";
 import {
   type ImportMatch,
   ImportQuery,
@@ -8,25 +7,55 @@ import {
   ParleyError,
   type RequestOf,
   type ResponseOf,
+  SINCE_0_4_0,
 } from "@parley/protocol";
-import { textOf } from "@parley/slack/values";
 
 /** Enough for a change of leader. */
 const PATIENCE = { deadlineMs: 60_000 };
 /** The SDK waits for room on a full disk, and the owner should hear of that sooner. */
 const FIRST_PATIENCE = { deadlineMs: 15_000 };
 /** Requests for people or rooms that share a sync. */
-export const AT_ONCE = 32;
+const AT_ONCE = 32;
 
-type Write = "importPerson" | "importRoom" | "importMembers" | "importMessages" | "renameAccount";
+type Write =
+  | "importPerson"
+  | "importRoom"
+  | "importMembers"
+  | "importMessages"
+  | "importFollowers"
+  | "renameAccount"
+  | "updateRoom"
+  | "setRetention"
+  | "saveUserGroup";
+type Asked = Write | "findImported" | "listUserGroups" | "cancelUpload";
+
+/** The owner's client. */
+export interface Chat {
+  readonly stateVersion: number;
+  call<Name extends Asked>(
+    name: Name,
+    request: Partial<RequestOf<Name>>,
+    options?: { readonly deadlineMs: number },
+  ): Promise<ResponseOf<Name>>;
+}
 
 export class Destination {
-  readonly client: ParleyClient;
+  readonly chat: Chat;
   readonly isDry: boolean;
 
-  constructor(client: ParleyClient, isDry: boolean) {
-    this.client = client;
+  constructor(chat: Chat, isDry = false) {
+    this.chat = chat;
     this.isDry = isDry;
+  }
+
+  /** Otherwise a server of 0.3.0 is among them. */
+  get isUpgraded(): boolean {
+    return this.chat.stateVersion >= SINCE_0_4_0;
+  }
+
+  /** Takes the step for a few at a time. */
+  async each<Item>(all: readonly Item[], step: (item: Item) => Promise<unknown>): Promise<void> {
+    for (const some of chunksOf(all, AT_ONCE)) await Promise.all(some.map(step));
   }
 
   /** A dry run writes nothing, and gets undefined. */
@@ -35,9 +64,9 @@ export class Destination {
     request: Partial<RequestOf<Name>>,
   ): Promise<ResponseOf<Name> | undefined> {
     if (this.isDry) return undefined;
-    return await this.client.call(name, request, FIRST_PATIENCE).catch((cause) => {
+    return await this.chat.call(name, request, FIRST_PATIENCE).catch((cause) => {
       if (ParleyError.from(cause).reason === "DISK_FULL") throw cause;
-      return this.client.call(name, request, PATIENCE);
+      return this.chat.call(name, request, PATIENCE);
     });
   }
 
@@ -45,7 +74,7 @@ export class Destination {
     const matches: ImportMatch[] = [];
     for (const some of chunksOf(all, LIMITS.importItemsMax)) {
       const queries = some.map((one) => messageOf(ImportQuery, one));
-      matches.push(...(await this.client.call("findImported", { queries }, PATIENCE)).matches);
+      matches.push(...(await this.chat.call("findImported", { queries }, PATIENCE)).matches);
     }
     return matches;
   }
@@ -55,9 +84,4 @@ export function chunksOf<Item>(all: readonly Item[], size: number): Item[][] {
   const chunks: Item[][] = [];
   for (let at = 0; at < all.length; at += size) chunks.push(all.slice(at, at + size));
   return chunks;
-}
-
-/** A name or a topic, short enough for any request. The servers cut it to size. */
-export function shortText(value: unknown): string {
-  return textOf(value).slice(0, LIMITS.topicBytesMax).toWellFormed();
 }

@@ -1,0 +1,38 @@
+// An import's files pass through this machine's disk, one at a time.
+import { randomUUID } from "node:crypto";
+import { open, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { ParleyClient } from "@parley/client";
+import { uploadStream } from "@parley/client/files";
+import type { FileHandling } from "@parley/slack/import";
+import { download, isFileHost } from "./download.ts";
+
+export interface FileFlags {
+  readonly files: boolean;
+  readonly fileHost?: string;
+}
+
+export function fileHandling(client: ParleyClient, { files, fileHost }: FileFlags): FileHandling {
+  return {
+    obstacleTo(url) {
+      if (!files) return "not fetched, because of --no-files";
+      return isFileHost(url, fileHost) ? undefined : "on a host that files are not fetched from";
+    },
+    download: (url, isPage) => download(url, fileHost, isPage),
+    async upload(file, bytes) {
+      // Unnamed at once, so that even a kill leaves nothing.
+      const path = join(tmpdir(), `parley-${randomUUID()}`);
+      const copy = await open(path, "wx+", 0o600);
+      try {
+        await rm(path);
+        for await (const chunk of bytes) await copy.appendFile(chunk);
+        const read = async (offset: number, length: number) =>
+          (await copy.read(new Uint8Array(length), 0, length, offset)).buffer;
+        await uploadStream(client, { ...file, size: (await copy.stat()).size, read });
+      } finally {
+        await copy.close();
+      }
+    },
+  };
+}

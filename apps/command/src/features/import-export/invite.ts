@@ -1,0 +1,52 @@
+// `parley import invite`. Each link is printed as soon as it exists, since no server can show it
+// again.
+import { inviteWaiting, passwordPath, waitingPeople } from "@parley/client";
+import { ExitCode } from "@parley/platform/exit-codes";
+import { UsageError } from "@parley/platform/usage-error";
+import type { Connected } from "../../connect/connection.ts";
+import { linkOf } from "../../connect/links.ts";
+import { printable } from "../../text/format.ts";
+import { printLines } from "../../text/lines.ts";
+import { csvLine } from "../identity/csv-import/spreadsheet.ts";
+
+const COLUMNS = ["username", "name", "email", "status", "link"] as const;
+
+interface Flags {
+  readonly links: boolean;
+  readonly json?: boolean;
+}
+
+export async function inviteAll({ links, json }: Flags, connected: Connected): Promise<void> {
+  const { client, call, print, trust } = connected;
+  await call("findImported", {});
+  const { entrance } = await call("getRegistration", { withEntrance: true });
+  const byMail = entrance?.mail === true && !links;
+  if (entrance?.passwordsOff && !byMail)
+    throw new UsageError(
+      `Passwords are off, so people need no link. They sign in with ${entrance.provider}.`,
+    );
+  const people: Record<(typeof COLUMNS)[number], string>[] = [];
+  if (!json) process.stdout.write(csvLine(COLUMNS, ","));
+  for (const person of await waitingPeople(client)) {
+    const { secret, problem } = await inviteWaiting(client, person, byMail);
+    const path = secret && passwordPath(secret);
+    const row = {
+      ...person,
+      status: problem ? "failed" : path ? "invited" : "mailed",
+      link: path ? (linkOf(client, path, trust !== undefined) ?? path) : "",
+    };
+    people.push(row);
+    if (!json)
+      process.stdout.write(
+        csvLine(
+          COLUMNS.map((key) => row[key]),
+          ",",
+        ),
+      );
+    if (problem) {
+      printLines([printable(`${person.username}: ${problem.message}`)], process.stderr);
+      process.exitCode = ExitCode.failure;
+    }
+  }
+  print({ people });
+}

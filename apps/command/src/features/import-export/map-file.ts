@@ -1,0 +1,83 @@
+// The CSV file that says who is who. It is read as `parley user import` reads its file.
+import { readFileSync, writeFileSync } from "node:fs";
+import { reasonOf } from "@parley/platform/errors";
+import { UsageError } from "@parley/platform/usage-error";
+import type { MapProblem, MapRow, PlannedPerson } from "@parley/slack/import";
+import { isWesternName } from "../identity/csv-import/encoding.ts";
+import { HEADINGS, wordOf } from "../identity/csv-import/headings.ts";
+import { checkEncoding } from "../identity/csv-import/people-file.ts";
+import {
+  csvLine,
+  MAILBOX,
+  type Row,
+  readingsOf,
+  type Sheet,
+} from "../identity/csv-import/spreadsheet.ts";
+
+const COLUMNS = ["slack_id", "slack_name", "account", "email"];
+
+export function writeMap(path: string, people: readonly PlannedPerson[]): void {
+  const rows = people.map(({ id, slackName, account, email }) => [id, slackName, account, email]);
+  const text = [COLUMNS, ...rows].map((cells) => csvLine(cells, ",")).join("");
+  // Without the mark, Excel misreads accents.
+  writeFileSync(path, /\P{ASCII}/u.test(text) ? `\ufeff${text}` : text, { mode: 0o600 });
+}
+
+export function readMap(
+  path: string,
+  encoding?: string,
+): { rows: MapRow[]; problems: MapProblem[] } {
+  try {
+    return mapIn(readFileSync(path), encoding);
+  } catch (cause) {
+    throw new UsageError(`Can't use ${path}: ${reasonOf(cause).replace(/\.$/, "")}.`);
+  }
+}
+
+/** Throws if the file as a whole can't be understood. */
+export function mapIn(
+  bytes: Buffer,
+  encoding?: string,
+): { rows: MapRow[]; problems: MapProblem[] } {
+  const found = readingsOf(bytes, encoding).map(tableIn).find(Boolean);
+  if (found === undefined) throw new Error("it needs the columns slack_id and account");
+  const { sheet, header, columns } = found;
+  if (sheet.isCutOff)
+    throw new Error(
+      `a quotation mark near line ${(sheet.rows.at(-1)?.lastLine ?? 0) + 1} is never closed`,
+    );
+  const [rows, problems]: [MapRow[], MapProblem[]] = [[], []];
+  for (const row of sheet.rows.filter(({ line }) => line > header.line)) {
+    const [slackId = "", account = "", email = ""] = columns.map((at) => row.cells[at] ?? "");
+    checkEncoding(row, [account, email], isWesternName);
+    const message = shapeProblemOf(row, header);
+    if (message) problems.push({ line: row.line, slackId, message });
+    // People write a username with its sign.
+    else
+      rows.push({
+        line: row.line,
+        slackId,
+        account: account.replace(/^'?@/, ""),
+        email: MAILBOX.exec(email)?.[2] ?? email,
+      });
+  }
+  if (rows.length + problems.length === 0) throw new Error("it has no rows below its headings");
+  return { rows, problems };
+}
+
+/** `columns` are those of the id, the account and the address, which may be missing. */
+function tableIn(sheet: Sheet): { sheet: Sheet; header: Row; columns: number[] } | undefined {
+  const header = sheet.rows.find(({ cells }) => cells.map(wordOf).includes("slackid"));
+  const words = header?.cells.map(wordOf) ?? [];
+  const fields = words.map((word) => HEADINGS.get(word));
+  const account = words.includes("account") ? words.indexOf("account") : fields.indexOf("username");
+  const email = fields.indexOf(fields.includes("email") ? "email" : "otherEmail");
+  if (header === undefined || account < 0) return undefined;
+  return { sheet, header, columns: [words.indexOf("slackid"), account, email] };
+}
+
+function shapeProblemOf({ cells, hasStrayQuote }: Row, header: Row): string | undefined {
+  if (hasStrayQuote) return "A stray quotation mark joins this row with the next ones.";
+  const isWide = cells.slice(header.cells.length).some(Boolean);
+  return isWide ? "The row has more cells than there are headings." : undefined;
+}

@@ -1,0 +1,52 @@
+// People who have an account, but have never signed in, as after an import.
+import { LIMITS, ParleyError } from "@parley/protocol";
+import type { ParleyClient } from "../../client.ts";
+import { newSecret } from "../../text/links.ts";
+
+type Caller = Pick<ParleyClient, "call">;
+
+export interface WaitingPerson {
+  readonly username: string;
+  readonly name: string;
+  /** Empty = none. */
+  readonly email: string;
+}
+
+/** Without bots and deactivated accounts. Only an admin may ask. */
+export async function waitingPeople(client: Caller): Promise<WaitingPerson[]> {
+  const waiting: WaitingPerson[] = [];
+  let pageToken = "";
+  do {
+    const page = await client.call("listPeople", { pageToken });
+    for (const { account, email, hasPassword, linked } of page.people) {
+      if (!account || account.bot || account.deactivated || account.lastSeenMs > 0) continue;
+      if (!hasPassword && !linked)
+        waiting.push({ username: account.username, name: account.displayName, email });
+    }
+    pageToken = page.nextPageToken;
+  } while (pageToken !== "");
+  return waiting;
+}
+
+/**
+ * Mails an invitation, or else resolves with the secret of a password link. It never rejects, so
+ * that the links before a failure still reach the caller.
+ */
+export async function inviteWaiting(
+  client: Caller,
+  { username, email }: WaitingPerson,
+  byMail: boolean,
+): Promise<{ secret?: string; problem?: ParleyError }> {
+  try {
+    if (byMail && email !== "") return await client.call("mailLink", { username }).then(() => ({}));
+    const secret = newSecret();
+    await client.call("createPasswordLink", {
+      username,
+      secret,
+      ttlMs: LIMITS.passwordLinkTtlMsMax,
+    });
+    return { secret };
+  } catch (cause) {
+    return { problem: ParleyError.from(cause) };
+  }
+}

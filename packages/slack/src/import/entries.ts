@@ -1,0 +1,45 @@
+// The files of an export. Nothing is unpacked, so no name can lead anywhere.
+import type { Report } from "./report.ts";
+
+/** Slack's JSON shrinks to about a tenth. */
+const GROWTH_MAX = 200;
+const HARMLESS_BYTES = 2 ** 30;
+const LITTER = /(^|\/)(__MACOSX\/|\.DS_Store$|\._[^/]*\.json$)|\/$/;
+const CLIMBING = /^\/|^[a-z]:\/|(^|\/)\.\.(\/|$)/i;
+
+export interface Entry {
+  /** With slashes, in NFC. */
+  readonly path: string;
+  readonly size: number;
+  open(): Promise<AsyncIterable<Uint8Array>>;
+}
+
+/** The export or a choice can't be used, and nothing was changed. The message says why. */
+export class ImportRefused extends Error {}
+
+export const pathInZip = (name: string): string => name.replaceAll("\\", "/").normalize("NFC");
+
+/** Whether a zip of so many bytes unpacks to more than any real export does. */
+export function isInflated(entries: readonly Entry[], zipBytes: number): boolean {
+  const unpacked = entries.reduce((sum, entry) => sum + entry.size, 0);
+  return unpacked > Math.max(HARMLESS_BYTES, zipBytes * GROWTH_MAX);
+}
+
+export function usableEntries(entries: readonly Entry[], report: Report): Entry[] {
+  return entries.filter(({ path }) => {
+    if (!CLIMBING.test(path)) return !LITTER.test(path);
+    report.skip("names that lead out of the export", path);
+    return false;
+  });
+}
+
+/** Without a byte order mark. */
+export async function textIn(entry: Entry): Promise<string> {
+  const bytes = new Uint8Array(entry.size);
+  let length = 0;
+  for await (const chunk of await entry.open()) {
+    bytes.set(chunk, length);
+    length += chunk.length;
+  }
+  return new TextDecoder().decode(bytes.subarray(0, length));
+}

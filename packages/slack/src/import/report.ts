@@ -1,0 +1,41 @@
+// What an import has found, and what it has left out.
+import { withoutTokens } from "./tokens.ts";
+
+const EXAMPLES_MAX = 20;
+const EXAMPLE_LENGTH_MAX = 200;
+
+interface Skipped {
+  readonly why: string;
+  count: number;
+  readonly examples: string[];
+}
+
+export class Report {
+  /** Of the export, whether or not an earlier run has brought them. */
+  readonly counts = { files: 0, people: 0, rooms: 0, messages: 0, replies: 0, reactions: 0 };
+  /** Messages, by this run. */
+  readonly done = { added: 0, changed: 0 };
+  /** Of the files that no earlier run has brought, as the export gives them. */
+  newFileBytes = 0;
+  readonly notes: string[] = [];
+  readonly #skipped = new Map<string, Skipped>();
+
+  skip(why: string, where: string): void {
+    const kind = this.#skipped.get(why) ?? { why, count: 0, examples: [] };
+    this.#skipped.set(why, kind);
+    kind.count += 1;
+    if (kind.count <= EXAMPLES_MAX)
+      kind.examples.push(withoutTokens(where).slice(0, EXAMPLE_LENGTH_MAX));
+  }
+
+  get skipped(): Skipped[] {
+    return [...this.#skipped.values()];
+  }
+
+  copy(): Report {
+    const copy = new Report();
+    Object.assign(copy.counts, this.counts);
+    for (const [why, kind] of this.#skipped) copy.#skipped.set(why, structuredClone(kind));
+    return copy;
+  }
+}

@@ -1,0 +1,149 @@
+// What a record says, as a body and perhaps a card.
+import {
+  Card,
+  type CardPart,
+  type CardSection,
+  LIMITS,
+  type LinkPreviews,
+  type MentionedNames,
+} from "@parley/protocol";
+import { cutToBytes, elementsIn, partsOf, spansOf, textOfCard } from "@parley/protocol/cards";
+import { cleanAttachments, sectionsOfAttachment } from "../attachments.ts";
+import { partsOfBlocks } from "../blocks.ts";
+import { Draft } from "../draft.ts";
+import { partsOfMrkdwn } from "../mrkdwn.ts";
+import { type Fields, fieldsOf, listOf, textOf } from "../values.ts";
+import { markdownOf, showsAlike } from "./markdown.ts";
+import { cardOf } from "./own-card.ts";
+import { idsIn, type People } from "./people.ts";
+import { isPreview, previewsOf } from "./previews.ts";
+import type { References } from "./references.ts";
+import { cut, shortText, utf8Length } from "./text.ts";
+
+/** Neither Slack nor Markdown sees anything in a line without these. */
+const MAYBE_MARKED = /[*_~`[\\<>&#|:\n]|^[\s\d-]/;
+/** A user group is missing, since only the text has its name. */
+const RICH =
+  /^(rich_text(_section|_list|_quote|_preformatted)?|text|link|emoji|user|channel|broadcast|color|date)$/;
+const CODE = /```[\s\S]*?```|`[^`\n]+`/g;
+const LINK = /<((?:https?|mailto):[^<>|]*)(?:\|([^<>]*))?>/g;
+/** Links that Parley doesn't follow, such as `tel:`. */
+const OTHER_LINK = /<(?!https?:|mailto:)([a-z]{2,16}:[^\s<>|]+)(?:\|([^<>]*))?>/g;
+const OWN_LINK = /(?:\[([^[\]\n]*))?\]\((\/r\/\d[^\s()]{0,80})\)/g;
+
+export interface Wording {
+  readonly body: string;
+  readonly card?: Card | undefined;
+  readonly mentionIds: number[];
+  readonly mentionedAs?: MentionedNames | undefined;
+  readonly previews?: LinkPreviews | undefined;
+  readonly isCut?: boolean;
+}
+
+const isKnown = ({ type, elements }: Fields): boolean =>
+  RICH.test(textOf(type)) && listOf(elements).every(isKnown);
+const plainSection = (parts: CardPart[]): CardSection => ({ framed: false, colour: "", parts });
+
+/** `notes` stand for files that are missing. */
+export function wordingOf(record: Fields, notes: CardPart[], names: References): Wording {
+  const text = textOf(fieldsOf(record.comment).comment) || textOf(record.text);
+  const blocks = listOf(record.blocks);
+  const isTyped = blocks.every(({ type }) => type === "rich_text");
+  const sender =
+    record.subtype === "bot_message"
+      ? cutToBytes(textOf(record.username).replace(/\s+/g, " ").trim(), 64)
+      : "";
+  const given = listOf(record.attachments);
+  const isPersons = isTyped && sender === "" && text !== "" && !record.bot_id;
+  // What a linked page says is not what the person wrote.
+  const isOfLink = (one: Fields) => isPersons && isPreview(one);
+  const attachments = given.filter((one) => !isOfLink(one));
+  const isBare = isTyped && sender === "" && attachments.length === 0;
+  if (isBare && given.length === 0 && notes.length === 0 && text !== "" && !MAYBE_MARKED.test(text))
+    return { body: text, mentionIds: [] };
+
+  let draft = new Draft(names, false);
+  let parts = isTyped && text !== "" && !blocks.every(isKnown) ? [] : partsOfBlocks(draft, blocks);
+  if (parts.length === 0 || (draft.isCut && isTyped && text !== "")) {
+    draft = new Draft(names, false);
+    parts = partsOfMrkdwn(draft, unlinked(draft.text(text)));
+  }
+  const attached = cleanAttachments(attachments).flatMap((one) =>
+    sectionsOfAttachment(draft, {
+      ...one,
+      text: unlinked(textOf(one.text)),
+      pretext: unlinked(textOf(one.pretext)),
+    }),
+  );
+  relink([...parts, ...attached.flatMap((section) => section.parts)], names);
+  const rest = {
+    mentionIds: [...draft.mentionIds].slice(0, LIMITS.mentionsMax),
+    previews: previewsOf(given.filter(isOfLink)),
+    isCut: draft.isCut,
+  };
+  if (isBare) {
+    const body = markdownOf([...parts, ...notes]);
+    if (showsAlike(body, [...parts, ...notes])) return { body, ...rest };
+  }
+  const sections = [plainSection(parts), ...attached, plainSection(notes)];
+  const card = { sender, sections: sections.filter((section) => section.parts.length > 0) };
+  // No app answers here.
+  for (const button of partsOf(card).flatMap(({ buttons }) => buttons))
+    Object.assign(button, { action: "", choices: [] });
+  const body = textOfCard(card);
+  const bytes = Math.max(Card.encode(card).finish().length, utf8Length(body));
+  const fits = bytes <= LIMITS.cardBytesMax && elementsIn(card) <= LIMITS.cardElementsMax;
+  return { body, card: fits && body !== "" ? card : undefined, ...rest };
+}
+
+/** Slack brackets addresses even in code. */
+function unlinked(text: string): string {
+  const words = (_: string, url: string, label = url) => label;
+  return text.replace(OTHER_LINK, words).replace(CODE, (code) => code.replace(LINK, words));
+}
+
+/** Slack's blocks escape a bot's addresses, and those of Slack's messages lead to the ones here. */
+function relink(parts: readonly CardPart[], references: References): void {
+  for (const span of parts.flatMap(spansOf)) {
+    if (!span.url.startsWith("http")) continue;
+    const linked = references.fromSlack(span.url);
+    if (linked && /^https?:\S+$/.test(span.text) && !span.code) span.text = linked.label;
+    span.url = linked?.path ?? span.url.replaceAll("&amp;", "&");
+  }
+}
+
+/** Parley's own export has the exact words. Only the ids in them change. */
+export function ownWordingOf(
+  record: Fields,
+  notes: CardPart[],
+  people: People,
+  references: References,
+): Wording {
+  const { body = record.text, card: json, mentions, mentioned_as } = fieldsOf(record.parley);
+  const card = json ? cardOf(json) : undefined;
+  for (const span of card ? partsOf(card).flatMap(spansOf) : []) {
+    span.accountId = people.moved.get(span.accountId) ?? 0;
+    if (span.url.startsWith("/")) span.url = references.fromParley(span.url) ?? "";
+  }
+  // Here its numbers would lead somewhere else, so a link without a target becomes its label.
+  const relinked = (_: string, label: string | undefined, path: string) => {
+    const moved = references.fromParley(path);
+    if (label === undefined) return moved ? `](${moved})` : "]";
+    return moved ? `[${label}](${moved})` : label;
+  };
+  const words = typeof body === "string" ? body.replace(OWN_LINK, relinked) : "";
+  const names = Array.isArray(mentioned_as) ? mentioned_as : [];
+  const mentioned = idsIn(mentions)
+    .map((id, at) => ({ accountId: people.get(id)?.accountId ?? 0, name: shortText(names[at]) }))
+    .filter(({ accountId }) => accountId > 0)
+    .slice(0, LIMITS.mentionsMax);
+  return {
+    body: [words, markdownOf(notes)].filter(Boolean).join("\n"),
+    card,
+    mentionIds: mentioned.map(({ accountId }) => accountId),
+    mentionedAs:
+      names.length > 0
+        ? { names: mentioned.map(({ name }) => cut(name, LIMITS.usernameBytesMax)) }
+        : undefined,
+  };
+}
