@@ -96,6 +96,8 @@ export default defineConfig({
     chunkSizeWarningLimit: 1_500,
     rolldownOptions: {
       checks: { pluginTimings: false },
+      // The zip reader asks for it only under Node.
+      external: ["node:worker_threads"],
       input: ["index.html", "src/service-worker.ts"].map(
         (name) => `${import.meta.dirname}/${name}`,
       ),

@@ -11,6 +11,8 @@ export const MAIL_PASSWORD = "mail-secret";
 export class MailServer {
   /** The recipient of each mail. */
   readonly recipients: string[] = [];
+  /** Each whole mail, without the soft line breaks of quoted-printable. */
+  readonly texts: string[] = [];
   connections = 0;
   logins = 0;
   /** It greets with 421, or takes no login. */
@@ -30,7 +32,10 @@ export class MailServer {
     },
     onData: (stream, { envelope }, done) => {
       this.recipients.push(...envelope.rcptTo.map(({ address }) => address));
-      stream.on("end", done).resume();
+      void stream.toArray().then((chunks) => {
+        this.texts.push(String(Buffer.concat(chunks)).replaceAll("=\r\n", ""));
+        done();
+      }, done);
     },
   }).on("error", () => {});
 

@@ -12,6 +12,7 @@ import {
 import { createElement, Fragment, type ReactNode, useState } from "react";
 import { useChat } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
+import { withCustomEmoji } from "../../ui/emoji/shown-emoji.tsx";
 import { shortMoment } from "../../ui/format.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { CodeBlock } from "../../ui/markdown/code-block.tsx";
@@ -96,7 +97,7 @@ function spanOf({ text, bold, italic, struck, code, url, accountId, atMs }: Card
   const styled = styles.reduce<ReactNode>(
     (inside, tag) => (tag ? createElement(tag, null, inside) : inside),
     // A later time would throw.
-    atMs > 0 && atMs <= 8.64e15 ? shortMoment(atMs) : text,
+    atMs > 0 && atMs <= 8.64e15 ? shortMoment(atMs) : code ? text : withCustomEmoji(text),
   );
   return url === "" ? styled : <Link url={url}>{styled}</Link>;
 }

@@ -3,7 +3,7 @@ import type { Message, Room } from "@parley/client/browser";
 import { NAMINGS_MAX, namingsIn, whoIs } from "@parley/protocol/text";
 import type { Chat } from "../../chat/chat.ts";
 import { useChat, useHealth } from "../../ui/chat-context.ts";
-import { shownEmoji } from "../../ui/emoji/shown-emoji.tsx";
+import { EMOJI_CODE, shownEmoji } from "../../ui/emoji/shown-emoji.tsx";
 import { plainName } from "../../ui/format.ts";
 import { useLoaded, useStore } from "../../ui/hooks.ts";
 import type { Prose } from "../../ui/markdown/markdown.tsx";
@@ -15,7 +15,6 @@ import { findRoom } from "./room-names.ts";
 
 /** It does not count inside a word. */
 const ROOM_SIGN = /(?<![\p{LC}\p{N}&/#])#(?=[^\s#])/gu;
-const EMOJI_CODE = /(?<!\w):[a-z\d_+-]{1,30}:(?!\w)/g;
 const DIRECTORY_PAUSE_MS = 5_000;
 const FRESH_MS = 60_000;
 

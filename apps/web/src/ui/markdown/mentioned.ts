@@ -1,11 +1,11 @@
 // Whom a message's @names stand for. Only those count whom the servers notified.
 import { type Account, LIMITS, type Message, type People } from "@parley/client/browser";
-import { beginsWithName, foldName, whoIs } from "@parley/protocol/text";
+import { beginsWithName, foldName, mentionedByName, whoIs } from "@parley/protocol/text";
 import { useEffect, useSyncExternalStore } from "react";
 import { useChat } from "../chat-context.ts";
 import { useLoaded } from "../hooks.ts";
 
-type Mentioning = Pick<Message, "mentions">;
+type Mentioning = Pick<Message, "mentions" | "mentionedAs">;
 
 export interface Mention {
   /** Undefined for a word that means the whole room. */
@@ -17,11 +17,11 @@ export interface Mention {
 /** The mention that `text` begins with. `word` follows its sign. */
 export function mentionAt(
   people: People,
-  { mentions }: Mentioning,
+  message: Mentioning,
   text: string,
   word: string,
 ): Mention | undefined {
-  const ids = new Map(mentions.map((id) => [foldName(people.usernameOf(id)), id]));
+  const ids = mentionedByName(message, (id) => people.usernameOf(id));
   const { key, person } = whoIs(word, (name) => people.accountOf(ids.get(name) ?? 0)) ?? {};
   if (key === undefined) return undefined;
   // Folding can change a name's length.

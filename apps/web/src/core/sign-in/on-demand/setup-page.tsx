@@ -14,7 +14,8 @@ import { CopyButton } from "../../../ui/copy-button.tsx";
 import { Field, LinkField, Switch } from "../../../ui/form.tsx";
 import { DAY_MS } from "../../../ui/format.ts";
 import { useAction } from "../../../ui/hooks.ts";
-import { Alert, PrimaryButton } from "../../../ui/parts.tsx";
+import { Alert, Button, PrimaryButton } from "../../../ui/parts.tsx";
+import { navigate } from "../../../ui/route.ts";
 import { createOrJoinGeneral } from "../../rooms/lively-rooms.ts";
 import { Credentials, newAccountIn } from "../credentials.tsx";
 import { signInOf, VisitorForm } from "../visitor.tsx";
@@ -53,11 +54,16 @@ export function SetupPage({ client, notices, needsToken, onSignedIn }: SetupPage
     setDone({ signIn, roomId, link: location.origin + invitePath(secret) });
   };
   if (done?.link) {
+    const openImport = () => {
+      onSignedIn(done.signIn, done.roomId);
+      navigate({ view: "admin", screen: "import", roomId: 0, seq: 0, thread: 0 });
+    };
     return (
       <VisitorForm lead={t("setup.ready")} onSubmit={() => onSignedIn(done.signIn, done.roomId)}>
         <LinkField label={t("setup.link")} link={done.link} />
         <CopyButton text={done.link} label={t("setup.copy")} />
         <PrimaryButton type="submit" label={t("setup.open")} />
+        <Button label={t("setup.import")} onClick={openImport} />
       </VisitorForm>
     );
   }

@@ -2,8 +2,10 @@
 
 import type { FC } from "react";
 import { useIsUpgraded } from "../../../releases/0.2.0.ts";
-import { useAdministers, useClient } from "../../../ui/chat-context.ts";
+import { useIsSurelyUpgraded } from "../../../releases/0.3.0.ts";
+import { useAdministers, useClient, useOwnAccount } from "../../../ui/chat-context.ts";
 import type { Run } from "../../../ui/hooks.ts";
+import { partOnDemand } from "../../../ui/lazy.tsx";
 import { Status } from "../../../ui/parts.tsx";
 import { useRoute } from "../../../ui/route.ts";
 import { toast, toastProblem } from "../../../ui/toast.tsx";
@@ -19,6 +21,10 @@ import { Integrations, Storage, TeamSettings } from "./settings.tsx";
 import { SignInSettings } from "./sign-in-settings.tsx";
 import { t } from "./texts.ts";
 
+const SlackImport = partOnDemand(
+  async () => (await import("./slack-import/screen.tsx")).SlackImportScreen,
+);
+
 const SCREENS: readonly (readonly [name: string, title: string, View: FC<ScreenProps>])[] = [
   ["", t("console.overview"), Overview],
   ["people", t("console.people"), People],
@@ -29,6 +35,7 @@ const SCREENS: readonly (readonly [name: string, title: string, View: FC<ScreenP
   ["sign-in", t("options.signIn"), SignInSettings],
   ["storage", t("options.storage"), Storage],
   ["integrations", t("options.integrations"), Integrations],
+  ["import", t("console.import"), SlackImport],
   ["audit-log", t("console.audit"), Audit],
 ];
 
@@ -52,8 +59,10 @@ export function Console() {
   const isAdmin = useAdministers();
   const isKnown = useClient(({ account }) => account !== undefined);
   const isUpgraded = useIsUpgraded();
+  const [isOwner, isNewest] = [useOwnAccount(({ owner }) => owner), useIsSurelyUpgraded()];
   // Servers of 0.2.0 have only the choice of who can sign up.
-  const screens = SCREENS.filter(([name]) => isUpgraded || name === "sign-in");
+  const known = SCREENS.filter(([name]) => isUpgraded || name === "sign-in");
+  const screens = known.filter(([name]) => name !== "import" || (isOwner && isNewest));
   const [asked = "", id] = useRoute().screen?.split("/") ?? [];
   const [open, , View] = screens.find(([name]) => name === asked) ?? screens[0] ?? [];
   return (

@@ -12,7 +12,7 @@ import { t } from "./texts.ts";
 
 /** A small GIF keeps its motion. Anything else is drawn anew. */
 async function pictureOf(file: File): Promise<Uint8Array> {
-  const isKept = file.type === "image/gif" && file.size <= LIMITS.avatarBytesMax;
+  const isKept = file.type === "image/gif" && file.size <= LIMITS.customEmojiBytesMax;
   return isKept ? new Uint8Array(await file.arrayBuffer()) : logoOf(file);
 }
 

@@ -11,7 +11,13 @@ import { useChat } from "../../../ui/chat-context.ts";
 import { useAction } from "../../../ui/hooks.ts";
 import { useWhileTyping } from "../../../ui/while-typing.ts";
 
-const ASKED = { pageSize: LIMITS.searchPageMax, publicRooms: true, fileNames: true, lenient: true };
+const ASKED = {
+  pageSize: LIMITS.searchPageMax,
+  publicRooms: true,
+  fileNames: true,
+  lenient: true,
+  byDate: true,
+};
 
 /** The hits of a query while it is typed. An empty one asks nothing. */
 export function useSearch(query: string) {

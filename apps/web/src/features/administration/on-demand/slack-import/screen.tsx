@@ -1,0 +1,93 @@
+// The console's screen for moving in from Slack: the zip, the plan, the progress and the report.
+import type { Report } from "@parley/slack/import";
+import { formatNumber } from "../../../../text/locale.ts";
+import { useChat } from "../../../../ui/chat-context.ts";
+import { FileButton } from "../../../../ui/form.tsx";
+import { useStore } from "../../../../ui/hooks.ts";
+import { Alert, Button, Status } from "../../../../ui/parts.tsx";
+import { ScreenHeader, type ScreenProps } from "../parts.tsx";
+import { Afterwards } from "./afterwards.tsx";
+import { moveOf } from "./move.ts";
+import { PlanView } from "./plan-view.tsx";
+import { t } from "./texts.ts";
+
+const EXAMPLES_SHOWN = 3;
+
+export function SlackImportScreen({ run }: ScreenProps) {
+  const move = moveOf(useChat());
+  const { step, plan, isStale, percent, report, problem } = useStore(move);
+  const isIdle = step === "choosing" || step === "done";
+  return (
+    <>
+      <ScreenHeader title={t("move.title")} about={t("move.about")} />
+      <div className="slack-import">
+        {report && <ReportView report={report} />}
+        {isIdle && (
+          <>
+            {step === "choosing" && <p>{t("move.how")}</p>}
+            <FileButton
+              label={t("move.choose")}
+              accept=".zip,application/zip"
+              onChange={({ target }) => target.files?.[0] && move.open(target.files[0])}
+            />
+            <Alert text={problem} />
+          </>
+        )}
+        {step === "reading" && <Status text={t("move.reading")} />}
+        {step === "planning" && plan && <PlanView {...{ move, plan, isStale, problem }} />}
+        {step === "running" && (
+          <>
+            <Status text={t("move.running")} />
+            <progress aria-label={t("move.progress")} value={percent} max={100} />
+            <div className="row-buttons">
+              <Button label={t("move.stop")} onClick={() => move.stop()} />
+            </div>
+          </>
+        )}
+      </div>
+      {isIdle && <Afterwards run={run} onUndone={() => move.reset()} />}
+    </>
+  );
+}
+
+function ReportView({ report: { counts, done, notes, skipped } }: { readonly report: Report }) {
+  const { people, rooms, messages } = counts;
+  return (
+    <>
+      <h3>{t("move.done")}</h3>
+      <p role="status">
+        {t("move.counts", { people, rooms, messages })} {t("move.added", done)}
+      </p>
+      <p className="soft">{t("move.findRoomsHint")}</p>
+      {notes.length > 0 && (
+        <ul>
+          {[...new Set(notes)].map((note) => (
+            <li key={note}>{note}</li>
+          ))}
+        </ul>
+      )}
+      {skipped.length > 0 && (
+        <table>
+          <thead>
+            <tr>
+              <th>{t("move.skipped")}</th>
+              <th>{t("move.howMany")}</th>
+              <th data-minor>{t("move.examples")}</th>
+            </tr>
+          </thead>
+          <tbody>
+            {skipped.map(({ why, count, examples }) => (
+              <tr key={why}>
+                <td>{why}</td>
+                <td>{formatNumber(count)}</td>
+                <td data-minor>
+                  <small>{examples.slice(0, EXAMPLES_SHOWN).join(", ")}</small>
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      )}
+    </>
+  );
+}

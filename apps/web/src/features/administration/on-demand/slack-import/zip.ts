@@ -1,0 +1,55 @@
+// A zip that stays on the owner's disk. Only its directory is read, and then one file at a time.
+import type { ParleyClient } from "@parley/client/browser";
+import { contentOf, uploadStream } from "@parley/client/files";
+import {
+  type Entry,
+  type FileHandling,
+  ImportRefused,
+  isInflated,
+  pathInZip,
+} from "@parley/slack/import";
+import { unzipRaw, type ZipEntry } from "unzipit";
+import { t } from "./texts.ts";
+
+/** A file is collected in blobs, which a browser can move to its disk. */
+const BLOB_BYTES = 8 * 1024 * 1024;
+
+export async function entriesOf(file: Blob): Promise<Entry[]> {
+  const zip = await unzipRaw(file).catch(() => Promise.reject(new ImportRefused(t("move.noZip"))));
+  // Slack writes names in UTF-8 without saying so.
+  const decoder = new TextDecoder();
+  const entries = zip.entries.map((entry) => ({
+    path: pathInZip(decoder.decode(entry.nameBytes)),
+    size: entry.size,
+    open: async () => chunksOf(entry),
+  }));
+  if (isInflated(entries, file.size)) throw new ImportRefused(t("move.inflated"));
+  return entries;
+}
+
+/** Safari can't iterate over a stream. */
+async function* chunksOf(entry: ZipEntry): AsyncGenerator<Uint8Array> {
+  const reader = (await entry.stream()).getReader();
+  try {
+    for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value;
+  } finally {
+    await reader.cancel().catch(() => {});
+  }
+}
+
+/** The page may ask no other host for anything, so it brings only the files inside the zip. */
+export function fileHandling(client: ParleyClient): FileHandling {
+  return {
+    obstacleTo: () => t("move.notFetched"),
+    async upload(file, bytes) {
+      const [blobs, chunks]: [Blob[], BlobPart[]] = [[], []];
+      let size = 0;
+      for await (const chunk of bytes) {
+        chunks.push(chunk as BlobPart);
+        size += chunk.length;
+        if (size > (blobs.length + 1) * BLOB_BYTES) blobs.push(new Blob(chunks.splice(0)));
+      }
+      await uploadStream(client, { ...file, ...contentOf(new Blob([...blobs, ...chunks])) });
+    },
+  };
+}

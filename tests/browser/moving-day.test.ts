@@ -1,0 +1,128 @@
+// An owner who never opens a terminal moves a team in, and corrects a slip on the way.
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Page } from "playwright-core";
+import { expect, onTestFinished, test } from "vitest";
+import { MAIL_PASSWORD, MailServer } from "../harness/outside.ts";
+import { writeZip } from "../harness/slack-export.ts";
+import { said, ts } from "../import-export/quirks.ts";
+import { CHROMIUM, hasNoViolations, Person } from "./chromium.ts";
+import { quietCluster } from "./quiet-cluster.ts";
+import { Stage } from "./stage.ts";
+import { composer } from "./steps/composer.ts";
+import { delivered } from "./steps/messages.ts";
+import { fillSignUp, openConsole } from "./steps/shell.ts";
+
+const members = ["UANN", "UBEN", "ULEE"];
+const WORKSPACE = {
+  "users.json": [
+    { id: "UANN", name: "ann" },
+    { id: "UBEN", name: "ben" },
+    { id: "ULEE", name: "lee", profile: { email: "lee@example.org" } },
+  ],
+  "channels.json": [{ id: "C1", name: "general", members }],
+  "groups.json": [{ id: "G1", name: "légal", members: ["UANN", "ULEE"] }],
+  "general/2020-03-02.json": [
+    said(1, "Who has the contract?", { thread_ts: ts(1) }),
+    said(2, "I'm looking", { user: "ULEE", thread_ts: ts(1) }),
+  ],
+  "légal/2020-03-02.json": [
+    said(3, "My draft", { user: "ULEE", files: [{ id: "F1", name: "draft.txt" }] }),
+  ],
+  "__uploads/F1/draft.txt": "bytes",
+};
+
+const press = (page: Page, name: string) =>
+  page.getByRole("button", { name, exact: true }).last().click();
+
+test.skipIf(CHROMIUM === undefined)(
+  "a team moves in from Slack",
+  { tags: "slow", timeout: 300_000 },
+  async () => {
+    const [stage, mail] = [new Stage(), new MailServer()];
+    const folder = mkdtempSync(join(tmpdir(), "parley-move-"));
+    process.env.PARLEY_MAIL_PASSWORD = MAIL_PASSWORD;
+    await stage.open(await quietCluster(1, `mail: ${JSON.stringify(await mail.start())}`));
+    onTestFinished(async () => {
+      await stage.browser.close();
+      await stage.cluster.destroy();
+      mail.stop();
+      rmSync(folder, { recursive: true });
+    });
+    const ann = await Person.arrive(stage.browser, "ann", stage.originOf(1));
+    const { page } = ann;
+    await page.getByLabel("Team name").fill("Stargazers");
+    await fillSignUp(page, "ann");
+    await press(page, "Create team");
+    await press(page, "Import from Slack");
+    await page.getByRole("heading", { name: "Import from Slack" }).waitFor();
+
+    await page.getByRole("link", { name: "general" }).click();
+    await composer(page).fill("hello");
+    await page.keyboard.press("Enter");
+    await delivered(page, "hello");
+    await openConsole(page, "People");
+    await press(page, "Invite people");
+    await page.getByRole("dialog").getByRole("textbox").first().fill("ann.lee@example.org");
+    await page.getByRole("dialog").getByRole("button", { name: "Invite" }).click();
+    await expect.poll(() => mail.recipients).toEqual(["ann.lee@example.org"]);
+    await page.keyboard.press("Escape");
+
+    await openConsole(page, "Import from Slack");
+    const zip = await writeZip(join(folder, "slack.zip"), Object.entries(WORKSPACE));
+    await page.getByLabel("Choose the zip").setInputFiles({
+      name: "cut.zip",
+      mimeType: "application/zip",
+      buffer: readFileSync(zip).subarray(0, -30),
+    });
+    await page.getByText("it's cut short").waitFor();
+    await page.getByLabel("Choose the zip").setInputFiles(zip);
+    await page.getByText("who has the same username").waitFor();
+    await page.getByText("Merge the two rooms").waitFor();
+    const account = page.getByLabel(/Account for .?lee/);
+    await account.fill("Ann Lee");
+    await account.blur();
+    await page.getByText('"Ann Lee" is not a username').waitFor();
+    expect(await page.getByRole("button", { name: "Start the import" }).isDisabled()).toBe(true);
+    await hasNoViolations(page, "the plan");
+    // This slip is a valid name, so only the plan shows it.
+    await account.fill("anne.lee");
+    await account.blur();
+    await page.getByText(/Gets the new account .*anne\.lee/).waitFor();
+    await press(page, "Start the import");
+    await page.getByText("Messages added: 3").waitFor();
+
+    await press(page, "Give history");
+    await page.getByLabel("Imported account").fill("anne.lee");
+    await page.getByLabel("Receiver").fill("ann.lee");
+    await press(page, "Give history");
+    await page.getByText(/has the history of/).waitFor();
+    await page.keyboard.press("Escape");
+    await page.getByText("2 people have never signed in").waitFor();
+    const download = page.waitForEvent("download");
+    await press(page, "Invite everybody");
+    expect(readFileSync(await (await download).path(), "utf8")).toMatch(/"ben".*\/password#/);
+    await expect.poll(() => mail.texts).toHaveLength(2);
+    await hasNoViolations(page, "the report");
+
+    const [link = ""] = /http\S+\/password#[\w-]+/.exec(mail.texts[1] ?? "") ?? [];
+    const lee = await Person.arrive(stage.browser, "lee", link);
+    await lee.page
+      .getByLabel(/password/i)
+      .first()
+      .fill("a long password");
+    await lee.page.keyboard.press("Enter");
+    await lee.page.getByRole("link", { name: "légal" }).click();
+    await lee.page.locator(".message", { hasText: /ann\.lee.*My draft.*draft\.txt/s }).waitFor();
+
+    await page.getByRole("link", { name: "general" }).click();
+    await page.locator(".message", { hasText: "hello" }).waitFor();
+    await page.getByText("1 reply").click();
+    await page.getByRole("textbox", { name: /Reply/ }).fill("Found it");
+    await page.keyboard.press("Enter");
+    await lee.page.getByRole("link", { name: /Inbox/ }).click();
+    await lee.page.getByText("Found it").first().waitFor();
+    expect([...ann.complaints, ...lee.complaints]).toEqual([]);
+  },
+);
