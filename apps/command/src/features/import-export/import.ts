@@ -18,7 +18,6 @@ import { printable, size } from "../../text/format.ts";
 import { printLines } from "../../text/lines.ts";
 import { openArchive } from "./archive.ts";
 import { type FileFlags, fileHandling } from "./file-handling.ts";
-import { readMap, writeMap } from "./map-file.ts";
 import { Progress } from "./progress.ts";
 import { planJson, planLines, reportLines } from "./report.ts";
 
@@ -75,7 +74,9 @@ export async function importSlack(flags: Flags, { client, call, print }: Connect
 async function planOf(importer: SlackImport, flags: Flags, notes: string[]): Promise<Plan> {
   const { map: path, room: rooms } = flags;
   const isToWrite = path !== undefined && flags.dryRun && !existsSync(path);
-  const file = path === undefined || isToWrite ? undefined : readMap(path, flags.encoding);
+  // Its reader takes memory, so it loads only for a map.
+  const maps = path === undefined ? undefined : await import("./map-file.ts");
+  const file = path === undefined || isToWrite ? undefined : maps?.readMap(path, flags.encoding);
   const plan = await importer.plan({ map: file?.rows, rooms }).catch(refused);
   const problems = [...(file?.problems ?? []), ...plan.problems].sort((x, y) => x.line - y.line);
   if (problems.length > 0) {
@@ -84,7 +85,7 @@ async function planOf(importer: SlackImport, flags: Flags, notes: string[]): Pro
     throw new UsageError(`Nothing was imported. Correct ${path}, and run this again.`);
   }
   if (isToWrite) {
-    writeMap(path, plan.people);
+    maps?.writeMap(path, plan.people);
     notes.push(`Wrote ${path}. Check it, and import with the same --map.`);
   }
   const unlisted = file ? plan.people.length - file.rows.length : 0;

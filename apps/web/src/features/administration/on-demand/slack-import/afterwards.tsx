@@ -10,7 +10,7 @@ import { problemText } from "../../../../text/problem-text.ts";
 import { useChat } from "../../../../ui/chat-context.ts";
 import { Field } from "../../../../ui/form.tsx";
 import { useAction, useLoaded } from "../../../../ui/hooks.ts";
-import { Alert, Button, Outcome, PrimaryButton } from "../../../../ui/parts.tsx";
+import { Alert, Button, PrimaryButton, Status } from "../../../../ui/parts.tsx";
 import { SettingGroup, SettingRow } from "../../../../ui/setting.tsx";
 import { type ScreenProps, useAsk, useEntrance } from "../parts.tsx";
 import { t } from "./texts.ts";
@@ -124,7 +124,8 @@ function Invitations({ waiting }: { readonly waiting: readonly WaitingPerson[] }
           />
         )}
       </SettingRow>
-      <Outcome status={status} problem={problem} />
+      <Status text={status} className="setting-row" />
+      <Alert text={problem} />
       {problems.map((text) => (
         <Alert key={text} text={text} />
       ))}

@@ -70,7 +70,7 @@ export function PlanView({
   );
 }
 
-/** Pages of a list that is in memory. Its order is that of the first plan, so that no row jumps. */
+/** Pages of a list that is in memory. Only a search loads it anew, so that no row jumps. */
 function useListed<Row>(all: readonly Row[], textOf: (row: Row) => string) {
   return useRows<Row>(async ({ text, pageToken, pageSize }) => {
     const found = all.filter((row) => folded(textOf(row)).includes(folded(text)));
@@ -80,7 +80,9 @@ function useListed<Row>(all: readonly Row[], textOf: (row: Row) => string) {
 }
 
 function People({ move, plan }: PlanProps) {
-  const list = useListed(plan.people, ({ slackName, email }) => `${slackName}/${email}`);
+  // Those who get an existing account come first.
+  const sorted = plan.people.toSorted((x, y) => Number(!x.accountId) - Number(!y.accountId));
+  const list = useListed(sorted, ({ slackName, email }) => `${slackName}/${email}`);
   const latest = new Map(plan.people.map((one) => [one.id, one]));
   const field = ({ id, slackName: name, why }: PlannedPerson, kind: "account" | "email") => (
     <input

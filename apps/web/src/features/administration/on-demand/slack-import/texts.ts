@@ -6,7 +6,7 @@ export const { english, t } = catalogue({
   "move.title": "Import from Slack",
   "move.about": "Bring your team's people, rooms and messages. You'll see a plan first.",
   "move.how":
-    "In Slack, export your workspace's data and download the zip. To go on with an import that was interrupted, choose the same zip again.",
+    "In Slack, export your workspace's data and download the zip. Files that only Slack has are brought later, by command. To go on with an import that was interrupted, choose the same zip again.",
   "move.choose": "Choose the zip",
   "move.reading": "Reading the export…",
   "move.noZip": "This isn't a zip, or it's cut short. Download it again.",
