@@ -47,7 +47,7 @@ export class References implements Names {
     this.#batches = batches;
   }
 
-  /** Messages after `latestKey` count as missing, whether or not an earlier run has brought them. */
+  /** Messages after `latestKey` count as missing, even if an earlier run has brought them. */
   async read<Result>(reading: () => Result, latestKey = "~"): Promise<Result> {
     this.#latestKey = latestKey;
     if (this.#messages.size > 0) this.#messages.clear();

@@ -1,4 +1,4 @@
-// What an imported message has beside its text. Each run adds the reactions and files that it lacks.
+// What an imported message has beside its text. Each run adds the reactions and files it lacks.
 import {
   AttachmentList,
   type ImportedMessage,

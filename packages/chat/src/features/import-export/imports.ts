@@ -70,7 +70,6 @@ import {
   usernameFrom,
   validateEmail,
 } from "../identity/index.ts";
-import { followAsRead, followCount } from "../messages/index.ts";
 import {
   checkRoomLimits,
   enterRoom,
@@ -91,6 +90,7 @@ import {
   importedMessagesOf,
   wasImported,
 } from "../shared/import-store.ts";
+import { followAsRead, followCount } from "./imported-follows.ts";
 
 const KEY: Line = { what: "The key", bytesMax: 128 };
 /** Leaves room for a number. */

@@ -31,7 +31,7 @@ import type { AccountRow, MemberRow, RoomRow } from "../../state/tables.ts";
 import { STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { cut } from "../../text.ts";
 import { eraseAccount, Source, setActiveBy } from "../identity/index.ts";
-import { changeFollow, followAsRead, followCount, unreadInRoom } from "../messages/index.ts";
+import { changeFollow, unreadInRoom } from "../messages/index.ts";
 import {
   endMembership,
   enterRoom,
@@ -40,6 +40,7 @@ import {
   roomResetEvent,
 } from "../rooms/index.ts";
 import { IMPORTED } from "../shared/import-store.ts";
+import { followAsRead, followCount } from "./imported-follows.ts";
 import { FOLLOWED } from "./imported-messages.ts";
 import { hasPlace } from "./imports.ts";
 import { REASSIGNMENTS, type Reassignment, reassignMessages } from "./reassign-messages.ts";

@@ -25,10 +25,10 @@ export { seenBy } from "./seen.ts";
 export {
   activeFollow,
   changeFollow,
+  FOLLOW_COUNT,
   FOLLOWS,
-  followAsRead,
-  followCount,
   followedThreads,
+  followRow,
   hasReplies,
   markThreadRead,
   summaryWith,

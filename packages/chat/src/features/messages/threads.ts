@@ -90,7 +90,7 @@ const BETWEEN = `SELECT id FROM messages WHERE ${IN_THREAD} AND seq > ? AND seq 
 const FIRST_REPLIES = messagesWhere(`m.id IN (${BETWEEN} LIMIT ?) ORDER BY m.id`);
 const LAST_REPLIES = messagesWhere(`m.id IN (${BETWEEN} DESC LIMIT ?) ORDER BY m.id`);
 const FOLLOWING = "account_id = ? AND following = 1";
-const FOLLOW_COUNT = scalar(`SELECT count(*) FROM follows WHERE ${FOLLOWING}`);
+export const FOLLOW_COUNT = scalar(`SELECT count(*) FROM follows WHERE ${FOLLOWING}`);
 const OLDEST_FOLLOW = FOLLOWS.where(
   `${FOLLOWING} ORDER BY changed_revision, room_id, thread_root_seq LIMIT 1`,
 );
@@ -264,8 +264,8 @@ export function summaryWithout(
 // ---- Followers
 
 /** The member's row for the thread, if it was written since they joined. */
-function followRow({ db }: Rows, member: MemberRow, rootSeq: number): FollowRow | undefined {
-  const row = db.get(FOLLOWS.byKey, member.accountId, member.roomId, rootSeq);
+export function followRow({ db }: Rows, member: MemberRow, seq: number): FollowRow | undefined {
+  const row = db.get(FOLLOWS.byKey, member.accountId, member.roomId, seq);
   return row !== undefined && row.changedRevision > member.joinedRevision ? row : undefined;
 }
 
@@ -309,21 +309,6 @@ function startFollowing(
   if (state.db.number(FOLLOW_COUNT, member.accountId) > LIMITS.threadsFollowedMax) {
     unfollowOldest(context, member.accountId);
   }
-}
-
-export function followCount({ db }: Rows, accountId: number): number {
-  return db.number(FOLLOW_COUNT, accountId);
-}
-
-/** Unless the member has followed or unfollowed it before. Returns whether they follow anew. */
-export function followAsRead(
-  context: ApplyContext,
-  { room, member }: Membership,
-  threadRootSeq: number,
-): boolean {
-  if (followRow(context.state, member, threadRootSeq) !== undefined) return false;
-  changeFollow(context, room, member, { threadRootSeq, following: true, readSeq: room.lastSeq });
-  return true;
 }
 
 export function changeFollow(
