@@ -59,7 +59,9 @@ async function undo(tab: Tab): Promise<void> {
 async function writeAndEdit(tab: Tab): Promise<void> {
   await tab.type("first line");
   await tab.type(ENTER, SHIFT);
-  await tab.type(`**second** line${ENTER}`);
+  await tab.type("**second** line");
+  await tab.see(`${FIELD} .as-strong`, "second");
+  await tab.type(ENTER);
   await tab.see(`${SENT} strong`, "second");
   await tab.type(UP);
   await tab.see(".message [data-field]");

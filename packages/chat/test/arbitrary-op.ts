@@ -205,6 +205,26 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     roomsFolded: fc.option(fc.boolean(), { nil: undefined }),
     requestId: fc.constant(""),
   }),
+  op1("setAway", { away: fc.boolean(), requestId: fc.constant("") }),
+  op1("saveSection", {
+    sectionId: fc.oneof(fc.constant(0), fc.nat(60)),
+    name: fc.constantFrom(undefined, "", "Work"),
+    folded: fc.constantFrom(undefined, true),
+    position: fc.constantFrom(undefined, 0, 99),
+    addRoomIds: fc.array(roomId, { maxLength: 2 }),
+    removeRoomIds: fc.array(roomId, { maxLength: 1 }),
+    requestId: fc.constant(""),
+  }),
+  op1("deleteSection", { sectionId: fc.nat(60), requestId: fc.constant("") }),
+  op1("saveDraft", {
+    roomId,
+    threadRootSeq: fc.nat(2),
+    text: text("", "half a", "\0"),
+    replyToSeq: fc.nat(2),
+    deviceId: text("desk", "phone"),
+    baseRevision: fc.oneof(fc.constant(0), fc.nat(60)),
+    requestId: fc.constant(""),
+  }),
   op1("setPush", { sessionId: accountId, subscription: fc.constantFrom(undefined, SUBSCRIPTION) }),
   op1("recordPushes", {
     results: fc.array(
@@ -361,6 +381,13 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
       { startMinute: 0, endMinute: 1_440, timeZone: "" },
     ),
     clearQuietHours: fc.boolean(),
+    quietDays: fc.constantFrom(
+      undefined,
+      { days: [6, 7], timeZone: "Europe/Berlin" },
+      { days: [], timeZone: "" },
+      { days: [7, 6], timeZone: "Europe/Berlin" },
+    ),
+    pausedUntilMs: fc.constantFrom(undefined, 0, Number.MAX_SAFE_INTEGER),
     requestId: fc.constant(""),
   }),
   {

@@ -89,6 +89,8 @@ class Subscriber {
   /** By room: who added the account, and the replies that have quoted it since. */
   readonly addressed = new Map<number, unknown[]>();
   sidebar: unknown;
+  /** By room and thread. */
+  readonly drafts = new Map<number, Map<number, unknown>>();
   activityRevision = 0;
   readonly profiles = new Map<number, unknown>();
   readonly #names = new Map<number, string>();
@@ -106,6 +108,7 @@ class Subscriber {
         const { name, topic, visibility, readSeq, lastSeq, unreadCount, mentionCount } = room;
         const { starred, muted, markedSeq, writeForbidden, writeForbiddenUntilMs } = room;
         this.addressed.set(room.id, [it.value.added]);
+        this.drafts.delete(room.id);
         const members = new Map([[this.accountId, room.role as number]]);
         const messages = new Map();
         const counts = { readSeq, lastSeq, unreadCount, mentionCount };
@@ -131,6 +134,7 @@ class Subscriber {
       case "roomRemoved":
         this.rooms.delete(it.value.roomId);
         this.addressed.delete(it.value.roomId);
+        this.drafts.delete(it.value.roomId);
         return;
       case "roomChanged": {
         const { id, name, topic, visibility, former, membersPin } = it.value;
@@ -182,6 +186,11 @@ class Subscriber {
       case "saved":
         this.saved = it.value.messageIds;
         return;
+      case "draft": {
+        const { roomId, threadRootSeq } = it.value;
+        this.drafts.set(roomId, new Map(this.drafts.get(roomId)).set(threadRootSeq, it.value));
+        return;
+      }
       case "sidebar":
         this.sidebar = it.value;
         return;
@@ -214,7 +223,7 @@ class Subscriber {
         return;
       }
       case "accountChanged":
-        this.profiles.set(it.value.id, [it.value.avatarVersion, it.value.status]);
+        this.profiles.set(it.value.id, { ...it.value, lastSeenMs: 0 });
         this.#names.set(it.value.id, it.value.deleted ? "deleted account" : it.value.username);
         for (const { messages } of this.rooms.values()) {
           for (const [seq, message] of messages) messages.set(seq, this.#named(message));

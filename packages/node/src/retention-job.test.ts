@@ -141,6 +141,7 @@ test.each([1, 2, 3])("P15: what has ended leaves every table, seed %i", async (s
     await ann.call("createInvite", { roomId, secret: `${roomId}`.padEnd(22, "i") });
     await ann.call("createWebhook", { roomId, secret: `${roomId}`.padEnd(22, "w") });
     await fill(ann, roomId, what);
+    await bob.call("saveDraft", { roomId, text: mark(`${what}draft`) });
     await schedule(bob, roomId, what, 300 * DAY_MS);
     return roomId;
   }

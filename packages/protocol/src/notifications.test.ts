@@ -3,6 +3,7 @@ import { Message, type NotificationLevel } from "./generated/messages.ts";
 import { hasKeyword, isTooShortKeyword, keywordKey, keywordsIn } from "./keywords.ts";
 import { messageOf } from "./message-of.ts";
 import {
+  isResting,
   LEVELS,
   levelIn,
   NO_NOTIFICATION_SETTINGS,
@@ -134,4 +135,20 @@ test("every time of day is read as it is written, and nothing else", () => {
     expect(minuteOfDay(timeOfDay(minute))).toBe(minute);
   for (const bad of ["", "24:00", "7:60", "7:5", "-1", "7pm"])
     expect(minuteOfDay(bad)).toBeUndefined();
+});
+
+test.each([
+  ["2026-03-06T14:59:00Z", false],
+  ["2026-03-06T15:00:00Z", true],
+  ["2026-03-08T14:59:00Z", true],
+  ["2026-03-08T15:00:00Z", false],
+  ["2026-03-01T23:00:00Z", true],
+])("with quiet weekends in Tokyo and a pause until 3 March, %s rests: %s", (at, rests) => {
+  const quietDays = { days: [6, 7], timeZone: "Asia/Tokyo" };
+  const settings = {
+    ...NO_NOTIFICATION_SETTINGS,
+    quietDays,
+    pausedUntilMs: Date.parse("2026-03-03"),
+  };
+  expect(isResting({ settings, pausedUntilMs: 0 }, Date.parse(at))).toBe(rests);
 });

@@ -6,7 +6,7 @@ import {
   type NotificationSettings,
 } from "./generated/messages.ts";
 import { hasKeyword } from "./keywords.ts";
-import { isQuietAt } from "./quiet-hours.ts";
+import { isQuietAt, isQuietDay } from "./quiet-hours.ts";
 import { isRoomCopy } from "./room-copy.ts";
 
 /** The levels by short names. A higher one is quieter. */
@@ -46,7 +46,10 @@ export type Occasion = {
 /** A member of the occasion's room, at one device. */
 export interface Recipient {
   readonly accountId: number;
-  readonly settings: Pick<NotificationSettings, "keywords" | "quietHours">;
+  readonly settings: Pick<
+    NotificationSettings,
+    "keywords" | "quietHours" | "quietDays" | "pausedUntilMs"
+  >;
   /** From `levelIn`. */
   readonly level: NotificationLevel;
   readonly isDirect: boolean;
@@ -89,7 +92,8 @@ export function isResting(
   { settings, pausedUntilMs }: Pick<Recipient, "settings" | "pausedUntilMs">,
   atMs: number,
 ): boolean {
-  return atMs < pausedUntilMs || isQuietAt(settings.quietHours, atMs);
+  if (atMs < Math.max(pausedUntilMs, settings.pausedUntilMs ?? 0)) return true;
+  return isQuietAt(settings.quietHours, atMs) || isQuietDay(settings.quietDays, atMs);
 }
 
 /** Why the recipient is told, or undefined if they are not. */

@@ -103,7 +103,9 @@ export function pictureOf(draft: Draft, picture: Fields): CardPart[] {
   const { title, alt_text, image_url, title_url, video_url, slack_file } = picture;
   const url = urlOf(image_url ?? title_url ?? video_url ?? fieldsOf(slack_file).url);
   const words = draft.text(fieldsOf(title).text) || draft.text(alt_text);
-  return partOf(TEXT, [span(words || (url && "Picture"), { url })]);
+  return partOf(TEXT, [
+    span(words || (url && `View image on ${URL.parse(url)?.host ?? "the web"}`), { url }),
+  ]);
 }
 
 function tableOf(draft: Draft, given: unknown): CardPart[] {

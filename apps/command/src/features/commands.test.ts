@@ -472,6 +472,12 @@ it("notification settings are shown and changed", { ...PATIENT, tags: "slow" }, 
   });
   const refused = await run(["notifications", "keywords", "x"], nina);
   expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining("too short")]);
+  await json(["notifications", "quiet-days", "Sunday, sat"], nina);
+  expect((await run(["notifications", "pause", "2h"], nina)).stdout).toMatch(
+    /Quiet days: Sat, Sun in Europe\/Berlin\nPaused until \S/,
+  );
+  await json(["notifications", "quiet-days", "off"], nina);
+  await json(["notifications", "pause", "off"], nina);
   await json(["notifications", "room", "incidents", "all"], nina);
   expect((await run(["notifications"], nina)).stdout.trim().split("\n")).toEqual([
     "Notified of: only mentions",

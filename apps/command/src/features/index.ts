@@ -23,7 +23,7 @@ export const FEATURES: Readonly<Record<string, Catalog<Feature>>> = {
     ],
     ["user: block unblock blocked", () => import("./identity/blocking.ts")],
     [
-      "notifications; notifications: level room keywords quiet",
+      "notifications; notifications: level room keywords quiet quiet-days pause",
       () => import("./notifications/notifications.ts"),
     ],
   ],

@@ -9,6 +9,7 @@ import {
   type SendOptions,
   SINCE_0_3_0,
   type SubscriptionItem,
+  TEXT_COMMANDS,
   Typists,
 } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
@@ -275,9 +276,10 @@ export class Chat {
       if (input.kind === "text") this.#send(input.text);
       else if (input.kind === "command") await this.#runCommand(input, input.rest, line);
       else if (input.kind === "unknown" && !(await runBotCommand(this.#parts, line))) {
-        this.#out.print(
-          pc.yellow(`There is no /${printable(input.word)}. Type /help for commands.`),
-        );
+        const text = TEXT_COMMANDS.get(input.word.toLowerCase())?.(input.rest);
+        const unknown = `There is no /${printable(input.word)}. Type /help for commands.`;
+        if (text) this.#send(text);
+        else this.#out.print(pc.yellow(text === "" ? "Usage: /me TEXT" : unknown));
       }
     } catch (cause) {
       this.#out.warn(ParleyError.from(cause).message);

@@ -6,7 +6,7 @@ export type Input =
   | { readonly kind: "nothing" }
   | { readonly kind: "text"; readonly text: string }
   | ({ readonly kind: "command"; readonly rest: string } & SlashCommand)
-  | { readonly kind: "unknown"; readonly word: string };
+  | { readonly kind: "unknown"; readonly word: string; readonly rest: string };
 
 /** A leading `//` sends a text that starts with a slash. */
 export function parseInput(line: string, commands: readonly SlashCommand[]): Input {
@@ -16,5 +16,7 @@ export function parseInput(line: string, commands: readonly SlashCommand[]): Inp
   if (!trimmed.startsWith("/")) return { kind: "text", text: line };
   const { word, name, rest } = typedCommand(trimmed);
   const found = commands.find((one) => one.name === name);
-  return found === undefined ? { kind: "unknown", word } : { kind: "command", ...found, rest };
+  return found === undefined
+    ? { kind: "unknown", word, rest }
+    : { kind: "command", ...found, rest };
 }

@@ -13,12 +13,13 @@ import {
 import { serverTime } from "../connect/connection.ts";
 import { messageOf } from "../connect/lookups.ts";
 import { clockTime, dayName, formatAge, printable } from "../text/format.ts";
-import { messageLine } from "../text/messages.ts";
+import { BODY_INDENT, messageLine } from "../text/messages.ts";
 import { personStatus } from "../text/people.ts";
 import { roomTitle, roomTopic, threadNews } from "../text/rooms.ts";
 import { OpenQuotes, quoteText } from "./quotes.ts";
 import type { RoomBook } from "./room-book.ts";
 
+const SHOWN_LINES = 15;
 const HIDDEN = "messages from before you joined are hidden";
 const MARKED = "── marked unread ──";
 const MARK_READ_DELAY_MS = 500;
@@ -173,7 +174,7 @@ export class OpenRoom {
     };
     const shown = isBlocked ? { ...message, ...unsaid } : message;
     const line = messageLine(this.#parts.named(shown), clockTime(message.sentAtMs), quote);
-    this.#parts.print(`${line}${suffix}`);
+    this.#parts.print(`${process.stdout.isTTY ? shortened(line, message.seq) : line}${suffix}`);
   }
 
   #rule(text: string): void {
@@ -308,4 +309,12 @@ export class OpenRoom {
       if (room !== undefined && room.lastSeq > room.readSeq) this.markRead(room).catch(() => {});
     }, MARK_READ_DELAY_MS);
   }
+}
+
+/** One long message must not push the conversation off the screen. */
+function shortened(text: string, seq: number): string {
+  const lines = text.split("\n");
+  if (lines.length <= 2 * SHOWN_LINES) return text;
+  const more = pc.dim(`… ${lines.length - SHOWN_LINES} more lines (/show ${seq})`);
+  return [...lines.slice(0, SHOWN_LINES), " ".repeat(BODY_INDENT) + more].join("\n");
 }

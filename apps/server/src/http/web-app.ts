@@ -120,7 +120,7 @@ function policyFor(connectSources: readonly string[]): string {
     "script-src 'self'",
     "style-src 'self'",
     "img-src 'self' blob:",
-    `media-src ${members}`,
+    `media-src blob: ${members}`,
     `frame-src ${members}`,
     "font-src 'self'",
     "manifest-src 'self'",

@@ -1,6 +1,6 @@
 // The session, node addresses and drafts, in local storage. If that is blocked or full, they stay
 // in memory and `keeping` reports it.
-import { ObservableValue } from "@parley/client/browser";
+import { type Draft, type DraftPlace, ObservableValue } from "@parley/client/browser";
 import { Store } from "./store.ts";
 
 export interface SavedSignIn {
@@ -16,6 +16,8 @@ export const SIGN_IN = "parley:sign-in";
 export const SELECT_ACCOUNT = "parley:select-account";
 const SERVERS = "parley:servers";
 const DRAFT = "parley:draft:";
+/** The account's drafts as this browser last knew them, under the same names as its own. */
+const BASE = "parley:draft-base:";
 const SERVERS_MAX = 64;
 const PROBE = "parley:probe";
 /** Browsers allow about 5 Mi per origin. A longer draft would crowd out everything else. */
@@ -138,12 +140,20 @@ export function draftKey(scope: string, roomId: number, threadRootSeq: number): 
   return `${DRAFT}${scope}:${roomId}${thread}`;
 }
 
-/** Calls `listener` when another tab changes a key with this prefix. Returns how to stop it. */
+/** Calls `listener` when another tab or device changes a key with this prefix. */
 export function onKeptElsewhere(prefix: string, listener: () => void): () => void {
   const onStorage = ({ key }: StorageEvent) => key?.startsWith(prefix) && listener();
   globalThis.addEventListener?.("storage", onStorage);
   return () => globalThis.removeEventListener?.("storage", onStorage);
 }
+
+/** Tells this tab of a change as if another had made it. */
+export function tellOfKept(key: string): void {
+  dispatchEvent(new StorageEvent("storage", { key }));
+}
+
+/** The draft that this tab has changed last. */
+export const editedDraft = new ObservableValue({ roomId: 0, threadRootSeq: 0, count: 0 });
 
 /**
  * A composer's text, which all tabs share. `aside` is an oversized paste, which stays out of the
@@ -156,20 +166,49 @@ export function savedDraft(scope: string, roomId: number, threadRootSeq: number)
     get: () => (read(at) ?? "").replace(/\r\n?/g, "\n"),
     set: (text: string) => write(at, text || undefined),
   });
-  const { get, set } = textAt(key);
+  const edited = () =>
+    editedDraft.set({ roomId, threadRootSeq, count: editedDraft.getSnapshot().count + 1 });
+  const { get } = textAt(key);
+  const set = (text: string) => {
+    textAt(key).set(text);
+    edited();
+  };
   const prepend = (text: string) => set([text, get()].filter(Boolean).join("\n\n"));
   const replyTo = {
     get: () => Number(/^\d{1,15}$/.exec(read(`${key}:reply`) ?? "") ?? 0),
-    set: (seq: number) => write(`${key}:reply`, seq > 0 ? `${seq}` : undefined),
+    set: (seq: number) => {
+      write(`${key}:reply`, seq > 0 ? `${seq}` : undefined);
+      edited();
+    },
   };
-  return { key, get, set, prepend, replyTo, aside: textAt(`${key}:aside`) };
+  const base = {
+    get: () => baseAt(key),
+    set: (draft: Draft | undefined) => write(baseKey(key), draft && JSON.stringify(draft)),
+  };
+  return { key, get, set, prepend, replyTo, base, aside: textAt(`${key}:aside`) };
+}
+
+const baseKey = (draftKey: string) => BASE + draftKey.slice(DRAFT.length);
+
+function baseAt(draftKey: string): Draft | undefined {
+  const value = keptValue(baseKey(draftKey)) as Draft | null | undefined;
+  return typeof value?.text === "string" && value.revision > 0 ? value : undefined;
+}
+
+/** It goes when the drafts do. */
+export function deviceIdOf(scope: string): string {
+  const key = `${BASE}${scope}:device`;
+  const id = read(key) ?? crypto.getRandomValues(new Uint32Array(4)).join("-");
+  if (read(key) === undefined) write(key, id);
+  return id;
 }
 
 /** Includes the room's threads. */
 export function forgetDrafts(scope: string, roomId: number): void {
   const key = draftKey(scope, roomId, 0);
-  for (const one of keptKeys(key)) {
-    if (one === key || one.startsWith(`${key}:`)) write(one, undefined);
+  for (const prefix of [key, baseKey(key)]) {
+    for (const one of keptKeys(prefix))
+      if (`${one}:`.startsWith(`${prefix}:`)) write(one, undefined);
   }
 }
 
@@ -180,16 +219,15 @@ export function roomsOfDrafts(scope: string): readonly number[] {
 }
 
 /** The rooms and threads whose drafts have a text. */
-export function placesOfDrafts(
-  scope: string,
-): (readonly [roomId: number, threadRootSeq: number])[] {
-  const prefix = `${DRAFT}${scope}:`;
+export const placesOfDrafts = (scope: string): DraftPlace[] => placesAt(`${DRAFT}${scope}:`);
+export const placesOfBases = (scope: string): DraftPlace[] => placesAt(`${BASE}${scope}:`);
+
+function placesAt(prefix: string): DraftPlace[] {
   return keptKeys(prefix)
     .toSorted()
     .flatMap((key) => {
-      const [, roomId, threadRootSeq = 0] =
-        /^(\d+)(?::(\d+))?$/.exec(key.slice(prefix.length)) ?? [];
-      return roomId ? [[Number(roomId), Number(threadRootSeq)] as const] : [];
+      const [, room, thread = 0] = /^(\d+)(?::(\d+))?$/.exec(key.slice(prefix.length)) ?? [];
+      return room ? { roomId: Number(room), threadRootSeq: Number(thread) } : [];
     });
 }
 
@@ -214,7 +252,7 @@ globalThis.addEventListener?.("storage", ({ oldValue, newValue }) => {
   if (oldValue === null || newValue === null) draftedRooms.notify();
 });
 
-/** Includes oversized pastes. */
+/** Those that only this browser has, including oversized pastes. */
 export function draftsOf(scope: string): readonly string[] {
   return textsAt(keptKeys(`${DRAFT}${scope}:`));
 }
@@ -225,12 +263,15 @@ export function draftsOfOthers(scope: string): readonly string[] {
 }
 
 function textsAt(keys: readonly string[]): readonly string[] {
-  return keys.filter((key) => !/:files:|:reply$/.test(key)).map((key) => read(key) ?? "");
+  return keys
+    .filter((key) => !/:files:|:reply$/.test(key) && read(key) !== baseAt(key)?.text)
+    .map((key) => read(key) ?? "");
 }
 
 /** Deletes those drafts and their files. */
 export function forgetOthers(scope: string): void {
-  for (const key of keysOfOthers(scope)) write(key, undefined);
+  const bases = keptKeys(BASE).filter((key) => !key.startsWith(`${BASE}${scope}:`));
+  for (const key of [...keysOfOthers(scope), ...bases]) write(key, undefined);
 }
 
 function keysOfOthers(scope: string): readonly string[] {
@@ -242,7 +283,9 @@ export const sidebarKey = (scope: string): string => `parley:sidebar:${scope}`;
 export function forgetKept(scope: string): void {
   write(recentKey(scope), undefined);
   write(sidebarKey(scope), undefined);
-  for (const key of keptKeys(`${DRAFT}${scope}:`)) write(key, undefined);
+  for (const prefix of [DRAFT, BASE]) {
+    for (const key of keptKeys(`${prefix}${scope}:`)) write(key, undefined);
+  }
 }
 
 export function keptKeys(prefix: string): readonly string[] {

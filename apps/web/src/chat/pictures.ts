@@ -73,20 +73,49 @@ async function shrunk(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array | unde
   const picture = bytes.length < PREVIEWED_BYTES_MIN ? undefined : pictureOf(bytes);
   if (picture === undefined) return undefined;
   try {
-    const all = await createImageBitmap(new Blob([bytes], { type: picture.mediaType }));
-    try {
-      for (const [side, quality] of PREVIEWS) {
-        const blob = await drawn(all, side, quality);
-        if (blob.size <= LIMITS.filePreviewBytesMax)
-          return new Uint8Array(await blob.arrayBuffer());
-      }
-    } finally {
-      all.close();
-    }
+    return await fitted(await createImageBitmap(new Blob([bytes], { type: picture.mediaType })));
   } catch {
     // This browser can't decode it, but others might.
+    return undefined;
   }
-  return undefined;
+}
+
+/** An upload waits no longer for its poster. */
+const POSTER_MS = 3_000;
+
+/** A frame from near a video's start, which is often black itself. Undefined if there is none. */
+export async function posterOf(file: Blob): Promise<Uint8Array | undefined> {
+  const video = Object.assign(document.createElement("video"), { muted: true, preload: "auto" });
+  const url = URL.createObjectURL(file);
+  try {
+    await new Promise((resolve, reject) => {
+      video.onloadedmetadata = () => {
+        video.currentTime = Math.min(1, video.duration / 2);
+      };
+      Object.assign(video, { onseeked: resolve, onerror: reject, src: url });
+      setTimeout(reject, POSTER_MS);
+    });
+    return await fitted(await createImageBitmap(video));
+  } catch {
+    return undefined;
+  } finally {
+    video.removeAttribute("src");
+    video.load();
+    URL.revokeObjectURL(url);
+  }
+}
+
+/** Closes the bitmap. */
+async function fitted(all: ImageBitmap): Promise<Uint8Array | undefined> {
+  try {
+    for (const [side, quality] of PREVIEWS) {
+      const blob = await drawn(all, side, quality);
+      if (blob.size <= LIMITS.filePreviewBytesMax) return new Uint8Array(await blob.arrayBuffer());
+    }
+    return undefined;
+  } finally {
+    all.close();
+  }
 }
 
 async function drawn(all: ImageBitmap, side: number, quality: number): Promise<Blob> {

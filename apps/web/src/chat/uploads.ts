@@ -227,9 +227,8 @@ export class Uploads extends Store {
     this.#running.set(id, abort);
     this.#change(id, { isStarted: true });
     try {
-      const { contentOf, uploadStream, wholeBytesMaxOf, withoutCameraData } = await import(
-        "@parley/client/files"
-      );
+      const { contentOf, playableTypeOf, uploadStream, wholeBytesMaxOf, withoutCameraData } =
+        await import("@parley/client/files");
       const { name, size } = source;
       const bytes =
         size > wholeBytesMaxOf(name)
@@ -237,7 +236,10 @@ export class Uploads extends Store {
           : withoutCameraData(new Uint8Array(await source.arrayBuffer()));
       // Some browsers never retry a failed import. The file then goes without a preview.
       const pictures = await import("./pictures.ts").catch(() => undefined);
-      const preview = bytes && (await pictures?.previewOf(bytes));
+      const isVideo = playableTypeOf(name)?.startsWith("video");
+      const preview = await (isVideo
+        ? pictures?.posterOf(source)
+        : bytes && pictures?.previewOf(bytes));
       const wanted = { clientFileId: id, name, preview, ...contentOf(bytes ?? source) };
       const file = await uploadStream(this.#client, wanted, {
         signal: abort.signal,

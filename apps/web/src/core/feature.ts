@@ -47,6 +47,7 @@ export interface Entries {
   sidebarEntries: Part & { readonly barRank?: number };
   sidebarFooter: Part;
   underOwnName: Part;
+  besideOwnName: Part;
 
   // The open room.
   roomButtons: Part<{ room: Room }>;
@@ -155,6 +156,8 @@ export interface MessageTool extends Ranked {
   readonly label: string;
   /** Whether the messages of a thread have it too. */
   readonly isInThreads: boolean;
+  /** One of `MESSAGE_KEYS`. */
+  readonly shortcut?: string;
   readonly run: (message: Message) => void;
 }
 

@@ -14,6 +14,7 @@ export { ownPicture } from "./identity/own-picture/feature.ts";
 export { profile } from "./identity/profile/feature.ts";
 export { status } from "./identity/status/feature.tsx";
 export { dates } from "./messages/dates/feature.ts";
+export { drafts } from "./messages/drafts/feature.ts";
 export { forward } from "./messages/forward/feature.ts";
 export { leftovers } from "./messages/leftovers/feature.ts";
 export { linkPreviews } from "./messages/link-previews/feature.ts";

@@ -54,6 +54,7 @@ export const { english, t, rich } = catalogue({
   "files.sizeLarge": "{size} MB",
   "files.sizeHuge": "{size} GB",
 
+  "presence.away": "Away",
   "presence.online": "online",
   "presence.lastSeen": "last seen {when}",
 

@@ -93,7 +93,7 @@ export function useShown(accountIds: readonly number[]): void {
 export function usePresent(account: Account | undefined): Account | undefined {
   const { presences } = useChat();
   const presence = useSyncExternalStore(presences.subscribe, () => presences.of(account?.id ?? 0));
-  if (account?.deactivated) return { ...account, online: false };
+  if (account?.deactivated || account?.away) return { ...account, online: false };
   if (account === undefined || presence === undefined) return account;
   const { online, leftAtMs = account.lastSeenMs } = presence;
   return { ...account, online, lastSeenMs: leftAtMs };

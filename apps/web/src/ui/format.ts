@@ -23,6 +23,9 @@ export function momentName(ms: number, nowMs: number): string {
   return (dayKey(ms) === dayKey(nowMs) ? clockTime : shortMoment)(ms);
 }
 
+/** A time without an end lies beyond what a date can hold. */
+export const isDate = (ms: number): boolean => ms <= 8.64e15;
+
 /** Identifies a day in this device's time zone. */
 export function dayKey(ms: number): string {
   const date = new Date(ms);
@@ -51,7 +54,8 @@ export function dayName(ms: number, nowMs: number): string {
 }
 
 /** "online" or "last seen 14:02". Empty if they have never been online. */
-export function presenceText({ online, lastSeenMs }: Account, nowMs: number): string {
+export function presenceText({ online, away, lastSeenMs }: Account, nowMs: number): string {
+  if (away) return t("presence.away");
   if (online) return t("presence.online");
   if (lastSeenMs === 0) return "";
   const isToday = dayKey(lastSeenMs) === dayKey(nowMs);

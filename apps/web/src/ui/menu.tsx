@@ -16,6 +16,8 @@ export interface MenuItem {
   /** Makes it one of several choices. */
   readonly isChecked?: boolean;
   readonly startsGroup?: boolean;
+  /** Chooses it without the menu, where the menu's owner offers that; see `ChosenByKey`. */
+  readonly shortcut?: string | undefined;
   /** Runs once the menu has closed and given the focus back. */
   readonly onSelect: () => unknown;
 }

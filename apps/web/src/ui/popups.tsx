@@ -12,7 +12,7 @@ import {
 import { createPortal, flushSync } from "react-dom";
 import { direction } from "../text/locale.ts";
 import type { MenuContent } from "./menu.tsx";
-import { CloseContext, MenuEntry } from "./menu-entry.tsx";
+import { CloseContext, MenuEntries } from "./menu-entry.tsx";
 import { focusFirst } from "./modal.tsx";
 import { defaultAnchor, type PopupProps } from "./popover.tsx";
 import { useCloseOnBack } from "./route.ts";
@@ -111,9 +111,7 @@ export function MenuPopup({ items, children, className = "", ...props }: MenuCon
       >
         {children}
         <CloseContext value={close}>
-          {items.map((item) =>
-            item && "label" in item ? <MenuEntry key={item.label} {...item} /> : item,
-          )}
+          <MenuEntries items={items} />
         </CloseContext>
       </RadixMenu.Content>
     </RadixMenu.Root>,

@@ -40,6 +40,7 @@ import { USER_GROUPS_FEATURE } from "./identity/user-groups.ts";
 import { EXPORTS_FEATURE } from "./import-export/exports.ts";
 import { IMPORTED_MESSAGES_FEATURE } from "./import-export/imported-messages.ts";
 import { IMPORTS_FEATURE } from "./import-export/imports.ts";
+import { DRAFTS_FEATURE } from "./messages/drafts.ts";
 import { EDITING_FEATURE } from "./messages/editing.ts";
 import { EMOJI_FEATURE } from "./messages/emoji.ts";
 import { DATES_FEATURE } from "./messages/jump-to-date.ts";
@@ -148,6 +149,7 @@ const LISTED: readonly Feature[] = [
   CONFLICTS_FEATURE,
   GUESTS_FEATURE,
   RECORDS_FEATURE,
+  DRAFTS_FEATURE,
 ];
 
 export const SWEEPER: Sweeper = sweeperOf(LISTED);

@@ -133,6 +133,11 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("bob", "setReadReceipts", { shown: true });
   await say("bob", "updateSidebar", { roomsFolded: true });
   await say("bob", "closeConversation", { roomId, seq: 1 });
+  const { sectionId } = await say("bob", "saveSection", { name: "Work", addRoomIds: [roomId] });
+  await say("bob", "deleteSection", { sectionId });
+  await say("bob", "saveDraft", { roomId, text: "half" });
+  await say("bob", "listDrafts", {});
+  await say("bob", "setAway", { away: true });
   await say("bob", "getSidebar", { withNewest: true });
   await say("eve", "setRoomPreference", { roomId, starred: true, muted: true });
   await say("ann", "pin", { roomId, seq: 2, pinned: true });

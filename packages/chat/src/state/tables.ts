@@ -48,6 +48,9 @@ export const ACCOUNTS = new Table("accounts", {
     linked: bool,
     /** Before 0.4.0, the admin who knew its password link. See identity/credential-store.ts. */
     linkMakerId: int,
+    /** A copy from its notification settings, since others see it. */
+    pausedUntilMs: int,
+    away: bool,
   },
   addedFrom: "linkHash",
   unique: { accounts_by_name: "(username_key) WHERE username_key IS NOT NULL" },

@@ -41,11 +41,13 @@ export function accountView(row: AccountRow): Account {
 
 export function profileView(
   row: AccountRow,
-): Pick<Account, "avatarVersion" | "status" | "admin" | "guest"> {
+): Pick<Account, "avatarVersion" | "status" | "admin" | "guest" | "pausedUntilMs" | "away"> {
   const { statusEmoji: emoji, statusText: text, statusUntilMs: untilMs } = row;
   return {
     admin: row.admin || undefined,
     guest: row.guest || undefined,
+    pausedUntilMs: row.pausedUntilMs || undefined,
+    away: row.away || undefined,
     avatarVersion: row.avatarVersion || undefined,
     status: untilMs === 0 ? undefined : { emoji, text, untilMs },
   };

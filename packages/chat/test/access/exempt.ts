@@ -9,12 +9,13 @@ export const EXEMPT: Readonly<Record<string, string>> = {
     getFileLink listFiles download listInvites listLater getLinkPreviews listMembers suggestPeople
     checkMentions getNotifications listPins getProfileDetails getPush getRetention previewRetention
     listLegalHolds listRoomEvents listRooms listSaved listSeen
-    search getSidebar listSessions beginSignOn
+    search getSidebar listDrafts listSessions beginSignOn
     testSignOn getTeam thread unread listUserGroups listUserGroupMembers`,
   "It changes only what the caller's own account shows or prefers.": `
     updateProfile markActivityRead setAvatar block setDigest setNotifications setRoomNotifications
     setRoomPreference setReadReceipts setProfileDetails saveMessage updateSidebar closeConversation
-    setStatus followThread markThreadUnread markRead markSeen
+    setStatus setAway followThread markThreadUnread markRead markSeen saveDraft saveSection
+    deleteSection
     addReminder rescheduleLater removeLater`,
   "It writes content under the rules of a send, or opens a conversation as `openDirect` does.": `
     edit delete react pin post updatePost postEphemeral runCommand click upload beginUpload

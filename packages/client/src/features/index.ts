@@ -18,6 +18,7 @@ export {
   commandOfLine,
   curlLineFor,
   Ephemerals,
+  isRoomWebhook,
   listBots,
   webhookPath,
 } from "./apps/bots.ts";
@@ -28,6 +29,12 @@ export { People } from "./identity/people.ts";
 export { type Presence, Presences } from "./identity/presence.ts";
 export { type NewFactor, newSecondFactor } from "./identity/second-factor.ts";
 export { statusOf, type TypedStatus, typedStatus } from "./identity/status.ts";
+export {
+  type DraftContent,
+  type DraftPlace,
+  type DraftStore,
+  DraftSync,
+} from "./messages/drafts.ts";
 export { emojiNameOf } from "./messages/emoji.ts";
 export { type QuoteSource, Quotes } from "./messages/quotes.ts";
 export { type Reader, RoomReaders } from "./messages/read-receipts.ts";

@@ -313,6 +313,19 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     seedsMax: 12,
   },
   {
+    name: "last-draft-wins",
+    what: "a device overwrites a draft that it has not seen",
+    edits: [
+      {
+        file: "packages/chat/src/features/messages/drafts.ts",
+        search: "(before?.revision ?? 0) !== baseRevision",
+        replacement: "baseRevision < 0",
+      },
+    ],
+    caughtBy: ["drafts"],
+    seedsMax: 4,
+  },
+  {
     name: "anybody-pins",
     what: "ordinary members pin, whether or not their room allows it",
     edits: [

@@ -35,6 +35,14 @@ describe.skipIf(CHROMIUM === undefined)("bots", { timeout: 300_000, concurrent: 
     await hasNoViolations(page);
     const attachment = { title: "<img src=x onerror=alert(1)>", title_link: "javascript:alert(1)" };
     expect(await post(url, { username: "CI", attachments: [attachment] })).toBe("200 ok");
+    const resolve = {
+      type: "button",
+      action_id: "go",
+      text: { type: "plain_text", text: "Resolve" },
+    };
+    expect(await post(url, { blocks: [{ type: "actions", elements: [resolve] }] })).toBe("200 ok");
+    await page.getByText("A webhook can only post.").waitFor();
+    expect(await page.locator(".bot-card button").isDisabled()).toBe(true);
     await confirming(page, () => page.getByRole("button", { name: "Delete" }).click());
     await page.getByText("Webhook was deleted.").waitFor();
     await page.keyboard.press("Escape");

@@ -65,6 +65,7 @@ describe.skipIf(CHROMIUM === undefined)(
         file("demo.webm", await record(page)),
         file("page.html", HTML),
         file("plan.pdf", PDF),
+        file("budget.csv", `\ufeffItem;Cost\r\n"Tea; green";1,50\r\n${HTML};=1+1\r\n`),
         file("broken.mp4", HTML),
       );
       await sendFiles(page);
@@ -74,6 +75,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await seekTo(page, 1_150);
       await playsBeyond(page, 1_150.1);
       await close();
+      await page.locator(".video .poster img").waitFor();
       await show("demo.webm");
       await playsBeyond(page, 0.1);
       await close();
@@ -83,6 +85,12 @@ describe.skipIf(CHROMIUM === undefined)(
       await show("page.html");
       expect(await dialog.locator("pre").textContent()).toBe(HTML);
       await isReadable(page, "an opened text");
+      await close();
+      await show("budget.csv");
+      await expect
+        .poll(() => dialog.locator("th, td").allTextContents())
+        .toEqual(["Item", "Cost", "Tea; green", "1,50", HTML, "=1+1"]);
+      await isReadable(page, "an opened table");
       await close();
       await show("plan.pdf");
       const hasViewer = await page.evaluate(() => navigator.pdfViewerEnabled);
@@ -100,6 +108,10 @@ describe.skipIf(CHROMIUM === undefined)(
       await sendFiles(page);
       await page.locator(".room-file").first().getByText("new").waitFor();
       await isReadable(page, "a room's files");
+      await page.getByRole("button", { name: "Videos and audio" }).click();
+      await expect.poll(() => page.locator(".room-file").count()).toBe(3);
+      await page.getByLabel("Filter by name").fill("budget");
+      await page.getByText("No files match.").waitFor();
       expect(person.complaints).toEqual([]);
       await stage.dismiss(person);
     });

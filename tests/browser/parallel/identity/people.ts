@@ -5,7 +5,7 @@ import { describe, test } from "vitest";
 import { CHROMIUM, hasNoViolations, isReadable } from "../../chromium.ts";
 import { stage } from "../../parallel.ts";
 import { createRooms, inTurns, OWNER, sdkPerson, sdkReturns } from "../../sdk-person.ts";
-import { composer, say, textIn } from "../../steps/composer.ts";
+import { say, textIn } from "../../steps/composer.ts";
 import { actOn } from "../../steps/messages.ts";
 import { listPanel, lookFor } from "../../steps/search.ts";
 import {
@@ -192,13 +192,17 @@ describe.skipIf(CHROMIUM === undefined)("people", { timeout: 300_000, concurrent
       const { page } = person;
       await actOn(page.locator(".message"), "Forward");
       await page.getByRole("option", { name: "gideon" }).click();
-      await expect.poll(() => textIn(composer(page))).toMatch(/\n> one\n> two\n> three\n$/);
-      await page.locator(".composer").getByText("gideon is deactivated").waitFor();
-      await composer(page).press("Enter");
-      expect(await button(page, "Send").isDisabled()).toBe(true);
+      await page.getByRole("dialog").getByText("gideon is deactivated").waitFor();
+      await page.keyboard.type("Seen this?");
+      await page.keyboard.press("Enter");
+      expect(await button(page, "Forward").isDisabled()).toBe(true);
       await owner.call("setAccountActive", { username: "gideon", active: true });
-      await button(page, "Send").click();
-      await expect.poll(() => page.locator(".message[data-seq] blockquote").count()).toBe(1);
+      await button(page, "Forward").click();
+      await button(page, "Open").click();
+      const forward = page.locator(".message[data-seq]", { hasText: "Seen this?" });
+      await expect
+        .poll(() => forward.locator("blockquote").textContent())
+        .toMatch(/one\ntwo\nthree$/);
       await Promise.all([stage.dismiss(person), closeAll(owner, fatima, gideon)]);
     },
   );
@@ -349,8 +353,9 @@ describe.skipIf(CHROMIUM === undefined)("people", { timeout: 300_000, concurrent
       await page.getByRole("link", { name: "boathouse" }).click();
       await actOn(page.locator(".message"), "Forward");
       await group.click();
+      await button(page, "Forward").click();
+      await button(page, "Open").click();
       await page.getByRole("heading", { name: "Stroke, Oar 1" }).waitFor();
-      await button(page, "Send").click();
       await page.locator(".message a.time").waitFor();
       await button(page, "Search this room").click();
       await field.fill(`${await textIn(field)}regatta`);

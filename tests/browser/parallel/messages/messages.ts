@@ -193,8 +193,11 @@ describe.skipIf(CHROMIUM === undefined)("messages", { timeout: 300_000, concurre
       await page.getByPlaceholder("Search your conversations").fill("outp");
       await hasNoViolations(page);
       await page.keyboard.press("Enter");
+      await page.getByText("To #outpost").waitFor();
+      await hasNoViolations(page);
+      await page.keyboard.press("Enter");
+      await button(page, "Open").click();
       await page.getByRole("heading", { name: "outpost" }).waitFor();
-      await sendFiles(page);
       await delivered(page, "at one");
       await button(page, "Save map.txt").waitFor();
       await page.getByRole("log").getByRole("link", { name: "Forwarded from menno" }).click();

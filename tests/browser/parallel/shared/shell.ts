@@ -276,8 +276,9 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 320_000, concurr
     await page.getByRole("button", { name: /#gazebo.*teapot/ }).tap();
     await actOn(page.locator(".message.target"), "Forward", "touch");
     await pick("Wanda Xim");
+    await tap("Forward");
+    await tap("Open");
     await group.waitFor();
-    await tap("Send");
     await delivered(page, "teapot");
     await choose(page, { name: "map.txt", mimeType: "text/plain", buffer: Buffer.from("x") });
     await tap("Send");

@@ -74,7 +74,7 @@ export const slashCommands = [
 
   slash(
     "/show N",
-    "show message N, even if you blocked its author",
+    "show all of message N, even if you blocked its author",
     async ({ client, out, open, named }, { seq }) => {
       const message = await messageOf(client, open.require().id, seq);
       if (message !== undefined) out.print(messageLine(named(message)));

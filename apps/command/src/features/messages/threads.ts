@@ -43,6 +43,8 @@ export const slashCommands = [
       for (const message of [root, ...messages])
         if (message) out.print(messageLine(named(message)));
       const seq = messages.at(-1)?.seq ?? 0;
+      if (process.stdout.isTTY)
+        out.note(`answer here with /thread ${threadRootSeq} TEXT; plain text goes to the room`);
       if (followed === undefined) out.note(`type /follow ${threadRootSeq} to get new replies`);
       else if (seq > followed.readSeq) await open.call("markRead", { threadRootSeq, seq });
     },

@@ -1,4 +1,6 @@
 // What the account is notified of, on all its devices.
+import { ownTimeZone } from "@parley/client";
+import { durationMs } from "@parley/client/duration";
 import {
   keywordsIn,
   LEVELS,
@@ -8,6 +10,7 @@ import {
   type NotificationSettings,
   type Room,
   timeOfDay,
+  WEEKDAYS,
 } from "@parley/protocol";
 import { InvalidArgumentError } from "commander";
 import type { Connected } from "../../connect/connection.ts";
@@ -15,7 +18,7 @@ import { inRoom, signedIn } from "../../connect/kinds.ts";
 import { listRooms } from "../../connect/lookups.ts";
 import { argument, type Commands, option, under } from "../../framework/entry.ts";
 import { slash } from "../../terminal/slash.ts";
-import { printable, staleRemark } from "../../text/format.ts";
+import { printable, shortTime, staleRemark } from "../../text/format.ts";
 import { roomTitle } from "../../text/rooms.ts";
 
 const NAMES = ["default", "all", "personal", "mentions", "nothing"] as const;
@@ -23,6 +26,10 @@ const PERSONAL = "direct messages, mentions, replies and keywords";
 /** By level. */
 const LEVEL_TEXTS = [PERSONAL, "all messages", PERSONAL, "only mentions", "nothing"];
 const LEVEL = argument("<level>").oneOf(NAMES);
+const ZONE = option("--time-zone <name>", "such as Europe/Berlin (default: this machine's)");
+/** A pause without an end lies beyond what a date can hold. */
+const LAST_DATE_MS = 8.64e15;
+const DAY_NAMES = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
 
 const SUBCOMMANDS: Commands = {
   level: signedIn({
@@ -60,13 +67,32 @@ const SUBCOMMANDS: Commands = {
     help: "choose the hours of each day in which nothing notifies you",
     takes: {
       hours: argument("<hours>", "such as 22:00-7:00, or off", hoursIn),
-      zone: option("--time-zone <name>", "such as Europe/Berlin (default: this machine's)"),
+      zone: ZONE,
     },
     async run({ hours, zone }, connected) {
-      const timeZone = zone ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
+      const timeZone = zone ?? ownTimeZone();
       const change =
         hours === "off" ? { clearQuietHours: true } : { quietHours: { ...hours, timeZone } };
       await connected.call("setNotifications", change);
+      await show(connected);
+    },
+  }),
+
+  "quiet-days": signedIn({
+    help: "choose the days of each week on which nothing notifies you",
+    takes: { days: argument("<days>", "such as sat,sun, or off", daysIn), zone: ZONE },
+    async run({ days, zone }, connected) {
+      const quietDays = { days, timeZone: zone ?? ownTimeZone() };
+      await connected.call("setNotifications", { quietDays });
+      await show(connected);
+    },
+  }),
+
+  pause: signedIn({
+    help: "pause all notifications; others see that you have",
+    takes: { forMs: argument("<duration>", "such as 30m or 2d, or off", pauseIn) },
+    async run({ forMs }, connected) {
+      await connected.call("setNotifications", { pausedUntilMs: forMs && Date.now() + forMs });
       await show(connected);
     },
   }),
@@ -108,6 +134,21 @@ function hoursIn(text: string): { startMinute: number; endMinute: number } | "of
   throw new InvalidArgumentError("Expected two times like 22:00-7:00, or off.");
 }
 
+function daysIn(text: string): number[] {
+  const words = text === "off" ? [] : (text.toLowerCase().match(/[^\s,]+/g) ?? [""]);
+  const days = words.map((word) => DAY_NAMES.findIndex((name) => name.startsWith(word)) + 1);
+  if (days.includes(0) || words.some((word) => word.length < 2)) {
+    throw new InvalidArgumentError("Expected days like sat,sun, or off.");
+  }
+  return [...new Set(days)].sort();
+}
+
+function pauseIn(text: string): number {
+  const ms = text === "off" ? 0 : durationMs(text);
+  if (ms === undefined) throw new InvalidArgumentError("Expected a duration like 30m, or off.");
+  return ms;
+}
+
 async function show({ call, print }: Connected): Promise<void> {
   const reply = await call("getNotifications");
   const { rooms } = await listRooms({ call });
@@ -119,7 +160,9 @@ async function show({ call, print }: Connected): Promise<void> {
 }
 
 function linesOf(settings: NotificationSettings, rooms: readonly Room[]): string[] {
-  const { level, keywords, quietHours: hours } = settings;
+  const { level, keywords, quietHours: hours, quietDays, pausedUntilMs = 0 } = settings;
+  const days = quietDays?.days.map((day) => WEEKDAYS[day - 1]).join(", ");
+  const end = pausedUntilMs < LAST_DATE_MS ? shortTime(pausedUntilMs) : "you resume them";
   const times = hours && `${timeOfDay(hours.startMinute)}-${timeOfDay(hours.endMinute)}`;
   const differing = rooms.filter(
     ({ id, muted }) => muted || settings.rooms.some(({ roomId }) => roomId === id),
@@ -128,6 +171,8 @@ function linesOf(settings: NotificationSettings, rooms: readonly Room[]): string
     `Notified of: ${LEVEL_TEXTS[level]}`,
     `Keywords: ${printable(keywords.join(", ")) || "none"}`,
     `Quiet hours: ${hours ? `${times} in ${printable(hours.timeZone)}` : "none"}`,
+    ...(quietDays ? [`Quiet days: ${days} in ${printable(quietDays.timeZone)}`] : []),
+    ...(pausedUntilMs > Date.now() ? [`Paused until ${end}`] : []),
     ...differing.map(
       (room) => `In ${printable(roomTitle(room))}: ${LEVEL_TEXTS[levelIn(room, settings, false)]}`,
     ),

@@ -2,15 +2,30 @@ import type { Room } from "@parley/client/browser";
 import { hasMentionSign } from "@parley/protocol/text";
 import type { Chat } from "../../chat/chat.ts";
 import { withEmoji } from "../../ui/emoji/with-emoji.ts";
+import { firstSign } from "../../ui/format.ts";
 
 /** A message does not wait longer for the room's names. */
 const WAIT_MS = 3_000;
 
+const FACES: Readonly<Record<string, string>> = { ":)": "🙂", ";)": "😉", ":(": "🙁", ":D": "😄" };
+/** It matches code too, in order to skip it. */
+const FACE = /```.*?(?:```|$)|`[^`\n]*`|(?<!\S)[:;]-?[()D](?!\S)/gs;
+
+const withFaces = (text: string) => text.replace(FACE, (all) => FACES[all.replace("-", "")] ?? all);
+
 /** What is sent for a typed text: with emoji for shortcodes, and usernames for display names. */
 export async function bodyOf(chat: Chat, room: Room, typed: string): Promise<string> {
-  const text = await withEmoji(typed);
+  const text = await withEmoji(withFaces(typed));
   if (!hasMentionSign(text)) return text;
   const late = new Promise<string>((resolve) => setTimeout(resolve, WAIT_MS, text));
   const named = import("./names.ts").then(({ withNamesOf }) => withNamesOf(chat, room, text));
   return await Promise.race([named.catch(() => text), late]);
+}
+
+/** `+:eyes:` or `+👀` stands for that reaction to the last message. */
+export async function reactionIn(typed: string): Promise<string | undefined> {
+  const [, word = ""] = /^\s*\+(\S{1,70})\s*$/.exec(typed) ?? [];
+  const emoji = await withEmoji(word);
+  const isOne = /^[\p{ExtPict}\p{RI}]/u.test(emoji) && firstSign(emoji) === emoji;
+  return isOne || /^:[\w+-]+:$/.test(emoji) ? emoji : undefined;
 }

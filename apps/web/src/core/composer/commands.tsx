@@ -1,6 +1,6 @@
 // Runs slash commands. All but /help come from the features, or from the room's bots.
 
-import { COMMAND_SYNTAX, typedCommand } from "@parley/client/browser";
+import { COMMAND_SYNTAX, TEXT_COMMANDS, typedCommand } from "@parley/client/browser";
 import { useChat } from "../../ui/chat-context.ts";
 import { useLoaded } from "../../ui/hooks.ts";
 import { Modal } from "../../ui/modal.tsx";
@@ -31,13 +31,20 @@ const HELP: Command = {
   run: ({ open }) => open(Help, { isOfRoom: true }),
 };
 
+/** `runCommand` gives back what they make of the text. */
+const SHAPING: readonly Command[] = [
+  { rank: 0, name: "me", syntax: "lines", about: t("command.me"), run: () => {} },
+  { rank: 0, name: "shrug", syntax: "lines", about: t("command.shrug"), run: () => {} },
+];
+
 /** With those of the room's bots, unless `roomId` is 0. */
 export function useCommands(roomId: number): readonly Command[] {
   const chat = useChat();
   const own = [HELP, ...useAdded("commands")];
   const load = async () => (roomId === 0 ? [] : await botCommandsIn(chat, roomId));
   const { value = [] } = useLoaded(load, roomId);
-  return [...own, ...value.filter(({ name }) => !own.some((one) => one.name === name))];
+  const all = [...own, ...value, ...SHAPING];
+  return all.filter((command) => all.find(({ name }) => name === command.name) === command);
 }
 
 export function usageOf({ name, syntax }: Command): string {
@@ -45,14 +52,16 @@ export function usageOf({ name, syntax }: Command): string {
   return args ? `/${name} ${t(args)}` : `/${name}`;
 }
 
-/** Rejects if the servers refuse it. */
-export async function runCommand(line: string, context: CommandContext): Promise<Note> {
+/** Rejects if the servers refuse it. A string is a message to send. */
+export async function runCommand(line: string, context: CommandContext): Promise<Note | string> {
   await loadLaterAdditions();
   const { word, name, rest } = typedCommand(line);
   const named = (all: readonly Command[]) => all.find((one) => one.name === name);
   const found =
     named([HELP, ...added("commands")]) ??
     named(await botCommandsIn(context.chat, context.room.id));
+  const shaped = found ? undefined : TEXT_COMMANDS.get(name)?.(rest);
+  if (shaped !== undefined) return shaped || { kind: "problem", text: t("command.meWhat") };
   const args = found && COMMAND_SYNTAX[found.syntax].exec(rest);
   if (!found || !args) {
     const text = found

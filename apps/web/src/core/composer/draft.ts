@@ -16,7 +16,7 @@ export interface Note {
   readonly text: string;
 }
 
-/** The text and files in a composer. The text is saved on every key, and follows other tabs. */
+/** The text and files in a composer. The browser keeps each key; other tabs and devices follow. */
 export function useDraft({ room, threadRootSeq, field, saved }: Writing) {
   const chat = useChat();
   // First, because it may put a text back into the draft.

@@ -7,7 +7,7 @@ import { useChat } from "../../ui/chat-context.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import type { ComposerButtonProps } from "../feature.ts";
-import { bodyOf } from "./body.ts";
+import { bodyOf, reactionIn } from "./body.ts";
 import type { Draft } from "./draft.ts";
 import { useWhyNot } from "./why-not.ts";
 import type { Writing } from "./writing.ts";
@@ -96,24 +96,34 @@ function useSender({ room, threadRootSeq, acts, ...writing }: Writing, draft: Dr
     }
     return { committed };
   };
-  const run = async (typed: string) => {
+  /** Resolves with the text of a message, unless it was a command or a reaction. */
+  const perform = async (typed: string, hasFiles: boolean): Promise<string | undefined> => {
+    const emoji = hasFiles ? undefined : await reactionIn(typed);
+    if (emoji && writing.lastSeq > 0) {
+      await chat.client.call("react", { roomId: room.id, seq: writing.lastSeq, emoji, add: true });
+      return void remove(typed);
+    }
+    if (!isCommand(typed)) return typed;
     const { runCommand } = await import("./commands.tsx");
     const anchor = field.current ?? undefined;
     const outcome = await runCommand(typed, { chat, room, threadRootSeq, open, anchor });
+    if (typeof outcome === "string") return outcome;
     if (outcome.kind === "done") remove(typed);
     draft.setNote(outcome);
     // What follows may have been meant for another room.
     enters.current = [];
+    return undefined;
   };
   /** Without `files`, the message waits for the draft's. */
   const store = async (typed: string, files: OutboxFile[] | undefined, choices: Choices) => {
-    if (isCommand(typed)) return await run(typed);
-    if (files !== undefined) await post(typed, files, choices);
+    const text = /^\s*[/+]/.test(typed) ? await perform(typed, files?.length !== 0) : typed;
+    if (text === undefined) return;
+    if (files !== undefined) await post(text, files, choices);
     remove(typed);
     if (files !== undefined) uploads.clear(files);
     else
-      uploads.send(typed, (some, isFirst) =>
-        isFirst ? post(typed, some, choices) : post("", some, {}),
+      uploads.send(text, (some, isFirst) =>
+        isFirst ? post(text, some, choices) : post("", some, {}),
       );
     acts.sent();
   };

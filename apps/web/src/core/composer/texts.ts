@@ -65,6 +65,9 @@ export const { english, t, rich } = catalogue({
   "command.escape": "To start a message with a slash, type two.",
   "command.unknown": "{word} isn't a command here. Type /help for a list.",
   "command.usage": "Usage: {usage}",
+  "command.me": "Say what you are doing, in italics",
+  "command.meWhat": "Add what you are doing, as in /me is at lunch.",
+  "command.shrug": "End your message with a shrug",
   "command.help": "Show all commands",
 
   "args.off": "[off]",

@@ -68,7 +68,10 @@ export function useWriting(place: WrittenTo, field: FieldRef) {
   }, [messages, subjects, saved]);
   /** Undefined also if the list has not loaded it. */
   const replying = replyToSeq > 0 ? messages.find(({ seq }) => seq === replyToSeq) : undefined;
-  const choices = { replyToSeq, replying, isAlsoToRoom };
+  const isListed = (one: Message) =>
+    one.threadRootSeq === threadRootSeq || one.seq === threadRootSeq;
+  const lastSeq = messages.findLast((one) => isListed(one) && !one.deleted)?.seq ?? 0;
+  const choices = { replyToSeq, replying, isAlsoToRoom, lastSeq };
   // A new key remounts the composer, which then reads its text again.
   return { room, threadRootSeq, field, saved, ...choices, sends, key: rewrites, acts };
 }

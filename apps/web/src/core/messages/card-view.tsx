@@ -8,11 +8,12 @@ import {
   type CardRow,
   type CardSpan,
   type Ephemeral,
+  isRoomWebhook,
 } from "@parley/client/browser";
 import { createElement, Fragment, type ReactNode, useState } from "react";
-import { useChat } from "../../ui/chat-context.ts";
+import { useAccount, useChat } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
-import { shortMoment } from "../../ui/format.ts";
+import { isDate, shortMoment } from "../../ui/format.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { CodeBlock } from "../../ui/markdown/code-block.tsx";
 import { Link } from "../../ui/markdown/markdown.tsx";
@@ -20,6 +21,7 @@ import { MenuPopup, useMenu } from "../../ui/menu.tsx";
 import { toastProblem } from "../../ui/toast.tsx";
 import { PersonLink } from "../people/author.tsx";
 import { Folded } from "./folded.tsx";
+import { t } from "./texts.ts";
 
 /** The message that a click names: a stored one by its `seq`, or an ephemeral one. */
 type Place = { readonly roomId: number; readonly seq?: number; readonly ephemeral?: Ephemeral };
@@ -34,15 +36,23 @@ function each<Item>(items: readonly Item[], draw: (item: Item) => ReactNode): Re
   return createElement(Fragment, null, ...items.map(draw));
 }
 
-export function CardView({ card, ...place }: Place & { readonly card: Card }) {
+export function CardView({ card, botId, ...place }: Place & { card: Card; botId?: number }) {
+  const isDeaf = isRoomWebhook(useAccount(botId ?? 0));
   return each(card.sections, ({ framed, colour, parts }) => (
     <div
       className={framed ? "bot-card framed" : "bot-card"}
       style={{ borderInlineStartColor: colour }}
     >
-      {each(parts, (part) => partOf(part, place))}
+      {each(parts, (part) => partOf(isDeaf ? withoutActions(part) : part, place))}
+      {isDeaf && parts.some(({ buttons }) => buttons.some(({ url }) => url === "")) && (
+        <p className="note">{t("card.noAnswer")}</p>
+      )}
     </div>
   ));
+}
+
+function withoutActions(part: CardPart): CardPart {
+  return { ...part, buttons: part.buttons.map((one) => ({ ...one, action: "", choices: [] })) };
 }
 
 function partOf({ kind, spans, rows, buttons }: CardPart, place: Place): ReactNode {
@@ -95,8 +105,7 @@ function spanOf({ text, bold, italic, struck, code, url, accountId, atMs }: Card
   const styles = [code && "code", bold && "strong", italic && "em", struck && "del"];
   const styled = styles.reduce<ReactNode>(
     (inside, tag) => (tag ? createElement(tag, null, inside) : inside),
-    // A later time would throw.
-    atMs > 0 && atMs <= 8.64e15 ? shortMoment(atMs) : text,
+    atMs > 0 && isDate(atMs) ? shortMoment(atMs) : text,
   );
   return url === "" ? styled : <Link url={url}>{styled}</Link>;
 }

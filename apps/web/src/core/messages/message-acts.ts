@@ -17,6 +17,8 @@ export interface Popup {
   readonly kind: "menu" | "sheet" | "emoji" | "reactors";
   readonly message: Message;
   readonly anchor: Element;
+  /** The key that stands for one of the sheet's items, which is then chosen unseen. */
+  readonly pressed?: string | undefined;
 }
 
 /** What the user can do with a message. `acts` is stable, so that rows need not re-render. */
@@ -42,8 +44,8 @@ export function useMessageActs(place: Place, { acts: writing, field }: Writing, 
       isInRoom,
       isMember,
       mayRemove,
-      open: (kind: Popup["kind"], message: Message, anchor: Element) =>
-        setPopup({ kind, message, anchor }),
+      open: (kind: Popup["kind"], message: Message, anchor: Element, pressed?: string) =>
+        setPopup({ kind, message, anchor, pressed }),
       edit: ({ seq }: Message) => setEditedSeq(seq),
       editLast: () => {
         const isEditable = (one: Message) => one.authorId === accountId && !one.deleted;

@@ -31,7 +31,7 @@ export function MessageBody({ message, isBlocked }: { message: Message; isBlocke
           <QuietButton label={t("app.show")} onClick={() => setIsShown(true)} />
         </p>
       ) : card ? (
-        <Card card={card} roomId={message.roomId} seq={message.seq} />
+        <Card card={card} botId={message.authorId} roomId={message.roomId} seq={message.seq} />
       ) : (
         <Folded text={body}>
           <Markdown text={body} newProse={newProse} />

@@ -2,11 +2,28 @@
 // that message's controls.
 import { type KeyboardEvent, useLayoutEffect, useRef } from "react";
 import { useWindowEvent } from "../../ui/hooks.ts";
-import { arrowStep, isComposing, isTyping } from "../../ui/keyboard.ts";
+import { arrowStep, isComposing, isPressed, isTyping } from "../../ui/keyboard.ts";
 import type { Scroller } from "./ends.ts";
 
 /** Of the list's height. The overlap helps to find the line again. */
 const PAGE_SHARE = 0.85;
+
+/** The shortcuts of a message's menu. */
+export const MESSAGE_KEYS = ["T", "R", "Q", "E", "S", "F", "U", "Delete"] as const;
+
+/** Whoever clicks a message and then types means the composer. */
+let steppedTo: Element | undefined;
+globalThis.addEventListener?.("pointerdown", () => {
+  steppedTo = undefined;
+});
+
+/** The shortcut that was pressed on a message that the arrow keys have led to. */
+export function messageKeyOf(event: KeyboardEvent): string | undefined {
+  if (event.target !== steppedTo) return undefined;
+  // A Mac's "delete" key.
+  if (isPressed(event, "Backspace")) return "Delete";
+  return MESSAGE_KEYS.find((keys) => isPressed(event, keys));
+}
 
 /** Returns whether the key moved the focus. */
 export function stepsToMessage(event: KeyboardEvent<HTMLElement>): boolean {
@@ -18,6 +35,7 @@ export function stepsToMessage(event: KeyboardEvent<HTMLElement>): boolean {
   const next = at >= 0 ? messages[at + step] : messages.findLast((one) => isSeen(one, list));
   if (next === undefined) return false;
   next.focus();
+  steppedTo = next;
   return true;
 }
 

@@ -7,6 +7,7 @@ import type { Run } from "../../ui/hooks.ts";
 import type { IconName } from "../../ui/icon.tsx";
 import { wordsOf } from "../../ui/markdown/markdown.tsx";
 import { MenuPopup } from "../../ui/menu.tsx";
+import { ChosenByKey } from "../../ui/menu-entry.tsx";
 import type { Closable } from "../../ui/modal.tsx";
 import { pathOf } from "../../ui/route.ts";
 import { Added } from "../additions.tsx";
@@ -20,10 +21,19 @@ interface MessagePopupProps extends Popup, ActionProps, Closable {
   readonly run: Run;
 }
 
+const SHORTCUTS: Partial<Record<PlainKey, string>> = {
+  "message.reactOther": "R",
+  "message.reply": "Q",
+  "message.edit": "E",
+  "message.markUnread": "U",
+  "app.delete": "Delete",
+};
+
 export function MessagePopup(props: MessagePopupProps) {
   const { kind, message, anchor, acts, onClose } = props;
   const items = useItems(props);
   const popup = { anchor, onClose };
+  if (props.pressed) return <ChosenByKey pressed={props.pressed} items={items} onClose={onClose} />;
   if (kind === "reactors") return <Reactors message={message} {...popup} />;
   if (kind === "emoji") {
     const react = (emoji: string) => acts.react(message, emoji, true);
@@ -49,6 +59,7 @@ function useItems({ kind, message, room, anchor, acts, run }: MessagePopupProps)
   const item = (icon: IconName, key: PlainKey, onSelect: () => unknown) => ({
     icon,
     label: t(key),
+    shortcut: SHORTCUTS[key],
     onSelect,
   });
   const markUnread = () => run(() => client.call("setRoomPreference", { roomId, markedSeq: seq }));

@@ -1,7 +1,7 @@
 import { type Message, mentionsAccount } from "@parley/client/browser";
-import { memo, type SyntheticEvent, useState } from "react";
+import { type KeyboardEvent, memo, type SyntheticEvent, useState } from "react";
 import { useAuthor, useBlocked, useChat } from "../../ui/chat-context.ts";
-import { fullTime, plainName } from "../../ui/format.ts";
+import { fullTime, isSameName, plainName } from "../../ui/format.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useLongPress } from "../../ui/long-press.ts";
 import { Button } from "../../ui/parts.tsx";
@@ -12,6 +12,7 @@ import { useName } from "../people/names.tsx";
 import { MessageActions } from "./message-actions.tsx";
 import type { MessageActs } from "./message-acts.ts";
 import { MessageBody, Quote } from "./message-body.tsx";
+import { messageKeyOf } from "./message-keys.ts";
 import { MessageTime } from "./message-time.tsx";
 import { Reactions } from "./reactions.tsx";
 import { t } from "./texts.ts";
@@ -48,11 +49,18 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
   const visit = () => setIsVisited(true);
   const time = <MessageTime message={message} isVisited={isVisited} />;
   const hasActions = !message.deleted && !isEdited && isSelected === undefined;
+  const onKeyDown = (event: KeyboardEvent) => {
+    const pressed = messageKeyOf(event);
+    if (pressed === undefined) return;
+    event.preventDefault();
+    if (!event.repeat) acts.open("sheet", message, event.currentTarget, pressed);
+  };
   return (
     <article
       tabIndex={-1}
       onPointerEnter={visit}
       onFocus={visit}
+      onKeyDown={hasActions ? onKeyDown : undefined}
       {...(hasActions && longPress)}
       data-active={props.isActive || isEdited}
       className={`message${isGrouped ? " grouped" : ""}${isTarget ? " target" : ""}${isForMe ? " for-me" : ""}`}
@@ -73,7 +81,7 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
         {!isGrouped && (
           <header>
             <Author accountId={message.authorId} username={author} />
-            {message.card?.sender && (
+            {message.card?.sender && !isSameName(message.card.sender, name) && (
               <small>
                 <bdi>{plainName(message.card.sender)}</bdi>
               </small>

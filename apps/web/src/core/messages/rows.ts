@@ -63,7 +63,9 @@ export function rowsOf(given: RowsOf): readonly Row[] {
       before !== undefined &&
       !given.groupEnds?.has(before.seq) &&
       before.authorId === authorId &&
-      before.card?.sender === message.card?.sender &&
+      // Each card is a post of its own.
+      !before.card &&
+      !message.card &&
       before.threadRootSeq === message.threadRootSeq &&
       message.replyToSeq === 0 &&
       sentAtMs - before.sentAtMs < GROUP_MS;

@@ -42,7 +42,7 @@ export function Author(props: PersonProps) {
       <PersonLink className="author" {...props} />
       <BotBadge account={account} />
       <StatusMark account={account} />
-      {!isSameName(username, name.split(" ")[0] ?? "") && name !== username && (
+      {!account?.bot && !isSameName(username, name.split(" ")[0] ?? "") && name !== username && (
         <small>
           <bdi>@{username}</bdi>
         </small>

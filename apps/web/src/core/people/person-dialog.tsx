@@ -11,13 +11,14 @@ import {
 import { confirm } from "../../ui/confirm.tsx";
 import { momentName, plainName, presenceText } from "../../ui/format.ts";
 import { useAction, useLoaded } from "../../ui/hooks.ts";
+import { Icon } from "../../ui/icon.tsx";
 import type { Closable } from "../../ui/modal.tsx";
 import { Alert, PrimaryButton, QuietButton } from "../../ui/parts.tsx";
 import { Popover } from "../../ui/popover.tsx";
 import { enterRoom } from "../../ui/route.ts";
 import { Added } from "../additions.tsx";
 import { Avatar } from "./avatar.tsx";
-import { DEFAULT_EMOJI, StatusMark, useStatus } from "./status.tsx";
+import { DEFAULT_EMOJI, StatusMark, usePauseText, useStatus } from "./status.tsx";
 import { t } from "./texts.ts";
 
 interface PersonDialogProps extends Closable {
@@ -58,7 +59,7 @@ export function PersonDialog({ accountId, name, anchor, onClose }: PersonDialogP
           {account?.deactivated && <StatusMark account={account} />}
         </span>
       </div>
-      {exists && !account.deactivated && <Facts account={loaded.value?.account ?? account} />}
+      {exists && !account.deactivated && <Facts loaded={loaded.value?.account ?? account} />}
       <Alert text={problem || loaded.problem} />
       {exists && !account.deactivated && (
         <PrimaryButton icon="thread" label={t("directory.write")} onClick={message} />
@@ -76,11 +77,14 @@ export function PersonDialog({ accountId, name, anchor, onClose }: PersonDialogP
   );
 }
 
-function Facts({ account }: { readonly account: Account }) {
+function Facts({ loaded }: { readonly loaded: Account }) {
+  const account = useAccount(loaded.id, loaded) ?? loaded;
   const nowMs = serverNowMs(useChat());
-  const present = usePresent(account) ?? account;
+  // An event's account does not say who is online.
+  const present = usePresent({ ...loaded, away: account.away }) ?? loaded;
   const presence = presenceText(present, nowMs);
-  const status = useStatus(useAccount(account.id, account));
+  const status = useStatus(account);
+  const pause = usePauseText(account);
   return (
     <>
       {presence !== "" && (
@@ -89,6 +93,11 @@ function Facts({ account }: { readonly account: Account }) {
             <span className="presence" data-online={present.online} />
           </span>
           <span>{presence}</span>
+        </p>
+      )}
+      {pause && (
+        <p className="fact">
+          <Icon name="moon" /> <span>{pause}</span>
         </p>
       )}
       {status && (

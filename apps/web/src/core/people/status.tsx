@@ -1,7 +1,8 @@
 import { type Account, type AccountStatus, statusOf } from "@parley/client/browser";
 import { serverNowMs, useChat } from "../../ui/chat-context.ts";
-import { plainName } from "../../ui/format.ts";
+import { isDate, momentName, plainName } from "../../ui/format.ts";
 import { useRenderAfter } from "../../ui/hooks.ts";
+import { Icon } from "../../ui/icon.tsx";
 import { t } from "./texts.ts";
 
 export const DEFAULT_EMOJI = "💬";
@@ -18,15 +19,27 @@ export function statusText({ emoji, text }: AccountStatus): string {
   return plainName(`${emoji || DEFAULT_EMOJI} ${text}`.trim());
 }
 
-/** Follows a name: the status's emoji, or that the account is deactivated. */
+/** Empty unless the account has paused its notifications. */
+export function usePauseText(account: Account | undefined): string {
+  const nowMs = serverNowMs(useChat());
+  const untilMs = account?.pausedUntilMs ?? 0;
+  useRenderAfter(untilMs - nowMs);
+  if (untilMs <= nowMs) return "";
+  if (!isDate(untilMs)) return t("presence.paused");
+  return t("presence.pausedUntil", { when: momentName(untilMs, nowMs) });
+}
+
+/** Follows a name: the status's emoji and a pause, or that the account is deactivated. */
 export function StatusMark({ account }: { readonly account: Account | undefined }) {
   const status = useStatus(account);
+  const pause = usePauseText(account);
   if (account?.deactivated) return <small className="tag">{t("presence.deactivated")}</small>;
-  if (status === undefined) return null;
-  const label = statusText(status);
+  const label = [status && statusText(status), pause].filter(Boolean).join(" · ");
+  if (label === "") return null;
   return (
     <small className="status-mark" role="img" aria-label={label} title={label}>
-      {status.emoji || DEFAULT_EMOJI}
+      {status && (status.emoji || DEFAULT_EMOJI)}
+      {pause && <Icon name="moon" />}
     </small>
   );
 }

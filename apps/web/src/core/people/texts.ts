@@ -3,6 +3,8 @@ import { english as shared } from "../../text/texts.ts";
 
 export const { english, t } = catalogue({
   ...shared,
+  "presence.paused": "Notifications paused",
+  "presence.pausedUntil": "Notifications paused until {when}",
   "person.guest": "Guest",
   "person.bot": "Bot",
   "presence.deactivated": "deactivated",

@@ -13,7 +13,7 @@ import { goUpToList, isUnderView } from "../../ui/route.ts";
 import { Added } from "../additions.tsx";
 import { useOpenCard } from "../people/author.tsx";
 import { Handle } from "../people/names.tsx";
-import { StatusMark, useStatus } from "../people/status.tsx";
+import { StatusMark, usePauseText, useStatus } from "../people/status.tsx";
 import { preferenceItems } from "../rooms/preference-items.ts";
 import { RoomMark } from "../rooms/room-mark.tsx";
 import type { PanelTab, RoomPartProps } from "../rooms/room-panel.tsx";
@@ -91,7 +91,9 @@ function Title({ room }: Pick<RoomPartProps, "room">) {
   const chat = useChat();
   const peer = usePresent(peerOf(room));
   const status = useStatus(peer);
-  const presence = peer && peer.id !== chat.accountId ? presenceText(peer, serverNowMs(chat)) : "";
+  const pause = usePauseText(peer);
+  const isOther = peer !== undefined && peer.id !== chat.accountId;
+  const presence = isOther ? pause || presenceText(peer, serverNowMs(chat)) : "";
   return (
     <>
       {isDirect(room) && <RoomMark room={room} />}

@@ -3,7 +3,7 @@ import { addressedIn, type Room } from "@parley/client/browser";
 import { type RefObject, useEffect, useState } from "react";
 import { isUnread, mentionsOf } from "../../ui/format.ts";
 import { Button } from "../../ui/parts.tsx";
-import { SECTIONS, type Sections } from "./sections.ts";
+import type { Sections } from "./sections.ts";
 import { t } from "./texts.ts";
 
 interface EdgeMarkersProps {
@@ -24,7 +24,7 @@ export function EdgeMarkers({ list, sections }: EdgeMarkersProps) {
   useEffect(() => {
     const element = list.current;
     if (element === null) return;
-    const rooms = SECTIONS.flatMap((name) => sections.rows[name]);
+    const rooms = sections.all.flatMap(({ rows }) => rows);
     const look = () => {
       const [above, below] = countsBeyond(element);
       const found = [

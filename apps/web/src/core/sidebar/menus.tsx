@@ -12,6 +12,7 @@ import { goUpToList, useRoute } from "../../ui/route.ts";
 import { toast, toastProblem } from "../../ui/toast.tsx";
 import { preferenceItems } from "../rooms/preference-items.ts";
 import { markAllAsRead, markAsRead } from "./mark-read.ts";
+import { MoveEntries, NewSectionEntry } from "./own-sections.tsx";
 import { useArrangement } from "./state.ts";
 import { t } from "./texts.ts";
 
@@ -34,7 +35,7 @@ export function SidebarMenu({ run, ...popup }: MenuProps) {
     icon: "list",
     onSelect: () => run(() => chat.client.call("updateSidebar", { quietHidden: !quietHidden })),
   };
-  const items = [useIsUpgraded() && quiet, markAll];
+  const items = [useIsUpgraded() && quiet, markAll, <NewSectionEntry key="section" />];
   return <MenuPopup label={t("sidebar.options")} items={items} {...popup} />;
 }
 
@@ -45,7 +46,12 @@ export function RowMenu({ roomId, run, ...popup }: MenuProps & { readonly roomId
   useEffect(() => void (room ?? popup.onClose()));
   if (room === undefined) return null;
   const { star, mute } = preferenceItems(client, { room, run });
-  const items = [<ReadOrClose key="first" room={room} />, star, mute];
+  const items = [
+    <ReadOrClose key="first" room={room} />,
+    star,
+    mute,
+    <MoveEntries key="move" room={room} />,
+  ];
   return <MenuPopup label={t("room.more")} items={items} {...popup} />;
 }
 

@@ -7,28 +7,39 @@ import {
   useLayoutEffect,
   useMemo,
   useRef,
+  useState,
   useSyncExternalStore,
 } from "react";
 import { draftedRooms } from "../../chat/local-storage.ts";
 import { useIsUpgraded } from "../../releases/0.2.0.ts";
 import { useChat, useIsGuest, useRooms, useShown } from "../../ui/chat-context.ts";
-import { isUnread, peerOf } from "../../ui/format.ts";
+import { isDirect, isUnread, peerOf, plainName } from "../../ui/format.ts";
 import { type Run, useIsPhone } from "../../ui/hooks.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { QuietButton } from "../../ui/parts.tsx";
-import { NewRoomDialog } from "../rooms/dialogs.ts";
+import { DirectoryDialog, NewRoomDialog } from "../rooms/dialogs.ts";
 import { useIsAiming } from "./aiming.ts";
 import { useListFocus } from "./list-focus.ts";
 import { Rows, useRowMenu } from "./rows.tsx";
-import { arrange, byActivity, byName, FOLDS, SECTIONS, type Sections } from "./sections.ts";
+import {
+  arrange,
+  byActivity,
+  byName,
+  FOLDS,
+  isInUse,
+  type SectionName,
+  type Sections,
+} from "./sections.ts";
 import { useArrangement } from "./state.ts";
 import { t } from "./texts.ts";
 
 const NewMessage = lazyPart(async () => (await import("../people/new-message.tsx")).NewMessage);
 const EdgeMarkers = lazyPart(async () => (await import("./edge-markers.tsx")).EdgeMarkers);
+const SectionMenu = lazyPart(async () => (await import("./own-sections.tsx")).SectionMenu);
 
+const RECENT_MAX = 6;
 const TITLES = {
   forYou: "sidebar.forYou",
   starred: "sidebar.starred",
@@ -47,15 +58,27 @@ export const RoomList = memo(function RoomList({ openRoomId, run }: RoomListProp
   const { client } = useChat();
   const list = useRef<HTMLDivElement>(null);
   const menu = useRowMenu(run);
-  const { sections, sidebar } = useSections(openRoomId, useIsAiming(list) || menu.isOpen);
+  const [listsAll, setListsAll] = useState(false);
+  const { sections, sidebar } = useSections(openRoomId, useIsAiming(list) || menu.isOpen, listsAll);
   const focus = useListFocus(list);
   const isPhone = useIsPhone();
   const canArrange = useIsUpgraded();
   const choose = (choice: Partial<Sidebar>) => run(() => client.call("updateSidebar", choice));
+  const fold = (name: Exclude<SectionName, "forYou">, folded: boolean) =>
+    typeof name === "string"
+      ? choose({ [FOLDS[name]]: folded })
+      : run(() => client.call("saveSection", { sectionId: name, folded }));
   useFocusAfterRoom(openRoomId);
   const buttons: Record<string, ReactNode> = {
     rooms: !useIsGuest() && (
-      <IconButton icon="plus" label={t("sidebar.newRoom")} onClick={() => open(NewRoomDialog)} />
+      <>
+        <IconButton
+          icon="browse"
+          label={t("sidebar.browse")}
+          onClick={() => open(DirectoryDialog)}
+        />
+        <IconButton icon="plus" label={t("sidebar.newRoom")} onClick={() => open(NewRoomDialog)} />
+      </>
     ),
     direct: (
       <IconButton icon="plus" label={t("sidebar.newMessage")} onClick={() => open(NewMessage)} />
@@ -64,19 +87,19 @@ export const RoomList = memo(function RoomList({ openRoomId, run }: RoomListProp
   return (
     <div className="room-list">
       <div className="lists" ref={list} {...focus}>
-        {SECTIONS.map((name) => {
-          const [rows, folded, fold] = [sections.rows[name], sections.folded[name], FOLDS[name]];
-          if (rows.length + folded.length === 0 && !buttons[name]) return null;
+        {sections.all.map(({ name, rows, folded, isFolded }) => {
+          const own = sidebar.own?.sections.find(({ id }) => id === name);
+          if (rows.length + folded.length === 0 && !buttons[name] && !own) return null;
           return (
             <section key={name} data-section={name}>
               <header>
                 <Heading
-                  title={t(TITLES[name])}
-                  isFolded={fold !== undefined && sidebar[fold]}
+                  title={typeof name === "string" ? t(TITLES[name]) : plainName(own?.name ?? "")}
+                  isFolded={isFolded}
                   hasUnread={folded.some(isUnread)}
-                  onFold={fold && canArrange ? () => choose({ [fold]: !sidebar[fold] }) : undefined}
+                  onFold={name !== "forYou" && canArrange ? () => fold(name, !isFolded) : undefined}
                 />
-                {buttons[name]}
+                {own ? <SectionMenu section={own} /> : buttons[name]}
               </header>
               <Rows
                 rooms={rows}
@@ -84,6 +107,12 @@ export const RoomList = memo(function RoomList({ openRoomId, run }: RoomListProp
                 hasWords={isPhone && (name === "forYou" || name === "direct")}
                 onMenu={menu.open}
               />
+              {name === "direct" && sections.older.length > 0 && (
+                <QuietButton
+                  label={t("sidebar.showOlder", { count: sections.older.length })}
+                  onClick={() => setListsAll(true)}
+                />
+              )}
             </section>
           );
         })}
@@ -100,7 +129,7 @@ export const RoomList = memo(function RoomList({ openRoomId, run }: RoomListProp
   );
 });
 
-function useSections(openRoomId: number, isAiming: boolean) {
+function useSections(openRoomId: number, isAiming: boolean, listsAll: boolean) {
   const { accountId, scope } = useChat();
   const { rooms } = useRooms();
   const { sidebar, newestMs } = useArrangement();
@@ -111,13 +140,18 @@ function useSections(openRoomId: number, isAiming: boolean) {
   );
   useShown(rooms.flatMap((room) => peerOf(room)?.id ?? []));
   const named = useMemo(() => byName(rooms, accountId), [rooms, accountId]);
-  const sorted = useIsPhone() ? byActivity(named, newestMs) : named;
+  const isPhone = useIsPhone();
+  const sorted = isPhone ? byActivity(named, newestMs) : named;
+  const talks = named.filter((room) => isDirect(room) && !room.starred && isInUse(room, sidebar));
+  const recent = listsAll ? talks : byActivity(talks, newestMs).slice(0, RECENT_MAX);
+  // A phone has a tab for conversations.
+  const recentIds = isPhone ? undefined : new Set(recent.map(({ id }) => id));
   // What the user has just chosen shows at once, even under the pointer. So do the first rooms.
-  const chosen = `${idsOf(rooms.filter(({ starred }) => starred))} ${rooms.length > 0}`;
+  const chosen = `${idsOf(rooms.filter(({ starred }) => starred))} ${rooms.length > 0} ${listsAll}`;
   const shown = useRef<{ sections: Sections; sidebar: Sidebar; chosen: string }>(undefined);
   const before = shown.current;
   const isHeld = isAiming && before?.sidebar === sidebar && before.chosen === chosen;
-  const listing = { rooms: sorted, sidebar, openRoomId, isDrafted };
+  const listing = { rooms: sorted, sidebar, openRoomId, isDrafted, recentIds };
   const sections = arrange(listing, before?.sections, isHeld);
   useLayoutEffect(() => {
     shown.current = { sections, sidebar, chosen };
@@ -157,7 +191,7 @@ function Heading({ title, isFolded, hasUnread, onFold }: HeadingProps) {
         aria-expanded={!isFolded}
         onClick={onFold}
       >
-        {title} {hasUnread && <span className="sr-only">{t("sidebar.unreadOf")}</span>}
+        <bdi>{title}</bdi> {hasUnread && <span className="sr-only">{t("sidebar.unreadOf")}</span>}
         <Icon name={isFolded ? "next" : "chevronDown"} />
       </button>
     </h2>

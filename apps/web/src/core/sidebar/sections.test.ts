@@ -1,6 +1,6 @@
 import { messageOf, Room, Sidebar } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { arrange, type Listing, SECTIONS, type Sections } from "./sections.ts";
+import { arrange, type Listing, type Sections } from "./sections.ts";
 
 const room = (id: number, more: Partial<Room> = {}) =>
   messageOf(Room, { id, visibility: 1, lastSeq: 1, ...more });
@@ -12,8 +12,9 @@ function listing(rooms: Room[], sidebar: Partial<Sidebar> = {}, openRoomId = 0):
 }
 
 /** The ids in each section, as in "3 | | 1 2 |". */
-const shown = ({ rows }: Sections) =>
-  SECTIONS.flatMap((name) => ["|", ...rows[name].map(({ id }) => id)])
+const shown = ({ all }: Sections) =>
+  all
+    .flatMap(({ rows }) => ["|", ...rows.map(({ id }) => id)])
     .slice(1)
     .join(" ");
 
@@ -37,4 +38,19 @@ test("while somebody aims, rows keep their places and only what matters is added
   const after = listing([room(1, MENTIONED), room(2, unread), room(3), room(4)], hiding);
   expect(shown(arrange(after, before, true))).toBe("3 | | 4 1 |");
   expect(shown(arrange(after, before))).toBe("1 | | 2 |");
+});
+
+test("the user's own sections follow the starred rooms, and fold by themselves", () => {
+  const sections = [
+    { id: 70, name: "Work", folded: false, roomIds: [3, 1, 5] },
+    { id: 71, name: "Play", folded: true, roomIds: [2] },
+  ];
+  const rooms = [room(1), room(2), direct(3), room(4), room(5, { starred: true })];
+  expect(shown(arrange(listing(rooms, { own: { sections } })))).toBe("| 5 | 1 3 | | 4 |");
+});
+
+test("recent conversations stand above the rooms, with those that are drafted or open", () => {
+  const rooms = [room(1), direct(2), direct(3), direct(4), direct(9)];
+  const sections = arrange({ ...listing(rooms, {}, 4), recentIds: new Set([2]) });
+  expect([shown(sections), sections.older.length]).toEqual(["| | 2 4 9 | 1", 1]);
 });

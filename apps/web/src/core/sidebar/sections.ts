@@ -2,16 +2,15 @@
 import { addressedIn, isClosed, type Room, type Sidebar } from "@parley/client/browser";
 import { compareNames, isDirect, isUnread, roomName } from "../../ui/format.ts";
 
-export const SECTIONS = ["forYou", "starred", "rooms", "direct"] as const;
-export type SectionName = (typeof SECTIONS)[number];
-
-/** The choice that folds a section. "For you" has none. */
+/** The choices that fold the usual sections. "For you" has none. */
 export const FOLDS = {
-  forYou: undefined,
   starred: "starredFolded",
   rooms: "roomsFolded",
   direct: "directFolded",
 } as const;
+
+/** A number is the id of one of the user's own. */
+export type SectionName = "forYou" | keyof typeof FOLDS | number;
 
 export interface Listing {
   /** In the order wanted within each section. */
@@ -19,14 +18,25 @@ export interface Listing {
   readonly sidebar: Sidebar;
   readonly openRoomId: number;
   readonly isDrafted: (roomId: number) => boolean;
+  /** If given, conversations stand above the rooms, and of the quiet ones only these are listed. */
+  readonly recentIds?: ReadonlySet<number> | undefined;
+}
+
+export interface Section {
+  readonly name: SectionName;
+  readonly isFolded: boolean;
+  readonly rows: Room[];
+  /** The rooms that folding leaves out. */
+  readonly folded: Room[];
 }
 
 export interface Sections {
-  readonly rows: Readonly<Record<SectionName, readonly Room[]>>;
-  /** The rooms that a folded section leaves out. */
-  readonly folded: Readonly<Record<SectionName, readonly Room[]>>;
+  /** From the top. */
+  readonly all: readonly Section[];
   /** The rooms that are hidden because they are quiet. */
   readonly quiet: readonly Room[];
+  /** The conversations that are not among the recent ones. */
+  readonly older: readonly Room[];
 }
 
 /** Computes each name once, because there may be thousands of rooms. */
@@ -46,12 +56,13 @@ export function isInUse(room: Room, sidebar: Sidebar): boolean {
   return !isDirect(room) || room.starred || (room.lastSeq > 0 && !isClosed(room, sidebar));
 }
 
-const perSection = (): Record<SectionName, Room[]> => ({
-  forYou: [],
-  starred: [],
-  rooms: [],
-  direct: [],
-});
+function emptySections({ sidebar, recentIds }: Listing): Map<SectionName, Section> {
+  const usual = (name: keyof typeof FOLDS) => ({ name, isFolded: sidebar[FOLDS[name]] });
+  const own = sidebar.own?.sections.map(({ id, folded }) => ({ name: id, isFolded: folded })) ?? [];
+  const last = recentIds ? [usual("direct"), usual("rooms")] : [usual("rooms"), usual("direct")];
+  const all = [{ name: "forYou" as const, isFolded: false }, usual("starred"), ...own, ...last];
+  return new Map(all.map((one) => [one.name, { ...one, rows: [], folded: [] }]));
+}
 
 /**
  * Rooms with something addressed to the user come first, but the open room stays in the section
@@ -59,32 +70,41 @@ const perSection = (): Record<SectionName, Room[]> => ({
  * a new or addressed room is added, at the end of its usual section.
  */
 export function arrange(listing: Listing, before?: Sections, isHeld = false): Sections {
-  const { rooms, sidebar, openRoomId, isDrafted } = listing;
+  const { rooms, sidebar, openRoomId, isDrafted, recentIds } = listing;
   const mayStay = ({ id }: Room) => isHeld || id === openRoomId;
-  const placed = SECTIONS.flatMap(
-    (name) => before?.rows[name].filter(mayStay).map(({ id }) => ({ id, name })) ?? [],
+  const placed = (before?.all ?? []).flatMap(({ name, rows }) =>
+    rows.filter(mayStay).map(({ id }) => ({ id, name })),
   );
   const isQuiet = (room: Room) => !room.starred && !isUnread(room) && !isDrafted(room.id);
   const was = new Map(placed.map(({ id, name }, at) => [id, { name, at }]));
-  const leftOut = before && isHeld ? [before.quiet, ...Object.values(before.folded)].flat() : [];
-  const staysOut = new Set(leftOut.map(({ id }) => id));
-  const [rows, folded, quiet] = [perSection(), perSection(), [] as Room[]];
+  const idsOut = (some: readonly Room[] = []) => new Set(isHeld ? some.map(({ id }) => id) : []);
+  const staysOut = idsOut(before?.all.flatMap(({ folded }) => folded).concat(before.quiet));
+  const staysOlder = idsOut(before?.older);
+  const isOlder = (room: Room) =>
+    staysOlder.has(room.id) || (recentIds?.has(room.id) === false && isQuiet(room));
+  const filed = new Map(
+    sidebar.own?.sections.flatMap(({ id, roomIds }) => roomIds.map((roomId) => [roomId, id])),
+  );
+  const [sections, quiet, older] = [emptySections(listing), [] as Room[], [] as Room[]];
+  const list = (name: SectionName, room: Room) => sections.get(name)?.rows.push(room);
   for (const room of rooms) {
-    const home = room.starred ? "starred" : isDirect(room) ? "direct" : "rooms";
-    const isOpen = room.id === openRoomId;
+    const usual = isDirect(room) ? "direct" : "rooms";
+    const home = room.starred ? "starred" : (filed.get(room.id) ?? usual);
     const kept = was.get(room.id)?.name;
-    if (kept !== undefined) rows[kept === "forYou" ? kept : home].push(room);
-    else if (addressedIn(room) > 0) rows[isHeld ? home : "forYou"].push(room);
-    else if (isOpen) rows[home].push(room);
+    if (kept !== undefined) list(kept === "forYou" ? kept : home, room);
+    else if (addressedIn(room) > 0) list(isHeld ? home : "forYou", room);
+    else if (room.id === openRoomId) list(home, room);
     else if (!isInUse(room, sidebar) && !isDrafted(room.id)) continue;
-    else if (sidebar[FOLDS[home]]) folded[home].push(room);
+    else if (sections.get(home)?.isFolded) sections.get(home)?.folded.push(room);
     else if ((sidebar.quietHidden && isQuiet(room)) || staysOut.has(room.id)) quiet.push(room);
-    else rows[home].push(room);
+    else if (home === "direct" && isOlder(room)) older.push(room);
+    else list(home, room);
   }
-  rows.forYou.sort((one, other) => Number(isDirect(other)) - Number(isDirect(one)));
+  const all = [...sections.values()];
+  all[0]?.rows.sort((one, other) => Number(isDirect(other)) - Number(isDirect(one)));
   if (isHeld) {
     const placeOf = ({ id }: Room) => was.get(id)?.at ?? was.size;
-    for (const name of SECTIONS) rows[name].sort((one, other) => placeOf(one) - placeOf(other));
+    for (const { rows } of all) rows.sort((one, other) => placeOf(one) - placeOf(other));
   }
-  return { rows, folded, quiet };
+  return { all, quiet, older };
 }

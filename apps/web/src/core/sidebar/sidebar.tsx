@@ -65,6 +65,7 @@ function Me() {
         <bdi>{name}</bdi>
         <Added to="underOwnName" />
       </div>
+      <Added to="besideOwnName" />
       <IconButton
         icon="settings"
         label={t("sidebar.account")}

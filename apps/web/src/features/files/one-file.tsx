@@ -5,7 +5,7 @@ import { outage } from "../../text/problem-text.ts";
 import { FileIcon, kindOf } from "../../ui/file-icon.tsx";
 import { fileSize, plainName } from "../../ui/format.ts";
 import { useAction, useStore } from "../../ui/hooks.ts";
-import { Alert, QuietButton } from "../../ui/parts.tsx";
+import { Alert } from "../../ui/parts.tsx";
 import { SaveButton } from "./save-button.tsx";
 import { t } from "./texts.ts";
 import { usePicture, WHY_NOT_SHOWN } from "./use-picture.ts";
@@ -15,6 +15,7 @@ const SHOWN_UNASKED_BYTES_MAX = 1024 * 1024;
 
 /** A guess for the layout. Only the bytes decide what is shown. */
 export function isPicture({ name, previewSize }: Attachment): boolean {
+  if (kindOf(name).kind === "video") return false;
   return previewSize > 0 || /\.(png|jpe?g|jfif|gif|webp|avif)$/i.test(name);
 }
 
@@ -30,10 +31,27 @@ export function OneFile({ file, onShow }: { file: Attachment; onShow: () => void
   const { run, problem } = useAction();
   const label = t("files.showNamed", { name });
   const save = <SaveButton file={file} run={run} />;
+  const open = (
+    <button type="button" className="open" aria-label={label} title={name} onClick={onShow} />
+  );
   const retry = state.kind === "failed" ? state.retry : undefined;
   const alert = (
     <Alert as="small" text={state.kind === "failed" && !retry ? state.problem : problem} />
   );
+  if (!isPicture(file) && file.previewSize > 0) {
+    return (
+      <li className="video">
+        <FileChip file={file}>
+          <span className="poster">
+            {state.kind === "shown" && <img {...state.image} alt="" />}
+          </span>
+          {open}
+          {save}
+        </FileChip>
+        <Alert as="small" text={problem} />
+      </li>
+    );
+  }
   // The tile has its height before the picture loads, so the list does not move.
   if (state.kind === "shown" || retry || (state.kind === "waiting" && what !== "nothing")) {
     return (
@@ -59,9 +77,7 @@ export function OneFile({ file, onShow }: { file: Attachment; onShow: () => void
   return (
     <li>
       <FileChip file={file}>
-        {(isPicture(file) ? !why || why === "large" : opensInPlace(name)) && (
-          <QuietButton label={t("files.show")} aria-label={label} onClick={onShow} />
-        )}
+        {(isPicture(file) ? !why || why === "large" : opensInPlace(name)) && open}
         {save}
       </FileChip>
       {note && <small>{t(WHY_NOT_SHOWN[note])}</small>}
@@ -80,7 +96,7 @@ function NotLoaded({ name }: { readonly name: string }) {
   );
 }
 
-/** A long name is cut before its extension. A `SaveButton` among the children covers the card. */
+/** A long name is cut before its extension. The first button covers the card. */
 export function FileChip(props: PropsWithChildren<{ file: Pick<Attachment, "name" | "size"> }>) {
   const { name, size } = props.file;
   const [stem, extension] = plainName(name).split(/(?=\.\w{1,8}$)/);

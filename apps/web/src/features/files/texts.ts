@@ -6,7 +6,6 @@ export const { english, t } = catalogue({
   "files.of": "Files",
   "files.pictures": "Pictures",
   "files.notLoaded": "Couldn't load this.",
-  "files.show": "Show",
   "files.showNamed": "Show {name}",
   "files.saveNamed": "Save {name}",
   "files.stopNamed": "Stop saving {name}",

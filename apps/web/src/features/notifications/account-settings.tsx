@@ -12,6 +12,8 @@ import {
 import { useId, useState, useSyncExternalStore } from "react";
 import type { SettingProps } from "../../core/feature.ts";
 import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
+import { useIsSurelyUpgraded as useHasQuietDays } from "../../releases/0.3.0.ts";
+import { dateFormat } from "../../text/locale.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { Choice, Field, Form, Switch } from "../../ui/form.tsx";
 import { bytesOf, clockTime } from "../../ui/format.ts";
@@ -19,6 +21,7 @@ import { useStore } from "../../ui/hooks.ts";
 import { Alert, Button } from "../../ui/parts.tsx";
 import { Unsaved, useTyped } from "../../ui/typed.tsx";
 import { chooseNotify, notifyChoice, notifySettings } from "./notify-choice.ts";
+import { PauseChoice } from "./pause.tsx";
 import { notificationsOf } from "./state.ts";
 import { t } from "./texts.ts";
 
@@ -29,6 +32,7 @@ const LEVEL_OPTIONS = [
   [LEVELS.nothing, t("level.nothing")],
 ] as const;
 const HALF_HOURS = Array.from({ length: 48 }, (_, at) => at * 30);
+const WEEK = [1, 2, 3, 4, 5, 6, 7];
 const NIGHT = { startMinute: 22 * 60, endMinute: 7 * 60 };
 
 type Change = Partial<Omit<NotificationSettings, "rooms">> & {
@@ -47,6 +51,7 @@ export function AccountSettings({ run }: SettingProps) {
   const settings = useStore(own);
   const choice = useSyncExternalStore(notifySettings.subscribe, notifyChoice);
   const isShared = useIsSurelyUpgraded();
+  const hasQuietDays = useHasQuietDays();
   const change: PartProps["change"] = (fields, done) =>
     run(() => chat.client.call("setNotifications", fields).then(() => own.load()), done);
   // With older servers, a browser has only its own two levels.
@@ -62,7 +67,9 @@ export function AccountSettings({ run }: SettingProps) {
         onChange={choose}
       />
       {isShared && <Keywords settings={settings} change={change} />}
+      <PauseChoice />
       {isShared && <QuietHoursChoice settings={settings} change={change} />}
+      {hasQuietDays && <QuietDaysChoice settings={settings} change={change} />}
     </section>
   );
 }
@@ -144,6 +151,32 @@ function QuietHoursChoice({ settings: { quietHours: hours }, change }: PartProps
         </>
       )}
     </>
+  );
+}
+
+function QuietDaysChoice({ settings: { quietDays }, change }: PartProps) {
+  const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
+  const days = quietDays?.days ?? [];
+  const toggle = (day: number) => {
+    const next = WEEK.filter((one) => days.includes(one) !== (one === day));
+    void change({ quietDays: { days: next, timeZone } });
+  };
+  // 2024 began on a Monday.
+  const nameOf = (day: number, weekday: "short" | "long") =>
+    dateFormat({ weekday })(new Date(2024, 0, day).getTime());
+  return (
+    <fieldset className="quiet-days">
+      <legend>{t("days.label")}</legend>
+      {WEEK.map((day) => (
+        <Button
+          key={day}
+          label={nameOf(day, "short")}
+          title={nameOf(day, "long")}
+          aria-pressed={days.includes(day)}
+          onClick={() => toggle(day)}
+        />
+      ))}
+    </fieldset>
   );
 }
 

@@ -1,8 +1,6 @@
 // The notification settings of this browser alone.
 import { useState, useSyncExternalStore } from "react";
-import { Choice, Switch } from "../../ui/form.tsx";
-import { momentName } from "../../ui/format.ts";
-import { useStore } from "../../ui/hooks.ts";
+import { Switch } from "../../ui/form.tsx";
 import { Alert, Button } from "../../ui/parts.tsx";
 import { chime } from "./chime.ts";
 import {
@@ -13,13 +11,9 @@ import {
   chooseSound,
   hasSound,
   hidesText,
-  keepQuiet,
   mayNotify,
   notifyChoice,
   notifySettings,
-  QUIET_ALWAYS,
-  type Quiet,
-  quietUntil,
 } from "./notify-choice.ts";
 import { PushSettings } from "./push-settings.tsx";
 import { t } from "./texts.ts";
@@ -53,7 +47,6 @@ export function BrowserSettings() {
           />
         </>
       )}
-      <QuietChoice />
     </section>
   );
 }
@@ -75,26 +68,5 @@ function SystemNotifications() {
       </div>
       {isRefused && <Alert text={t("settings.notifyRefused")} />}
     </>
-  );
-}
-
-const PAUSES = [
-  ["off", t("settings.quietOff")],
-  ["hour", t("settings.quietHour")],
-  ["morning", t("settings.quietMorning")],
-  ["always", t("settings.quietAlways")],
-] as const;
-
-function QuietChoice() {
-  const untilMs = useStore(quietUntil);
-  const value = untilMs === 0 ? "off" : untilMs === QUIET_ALWAYS ? "always" : "on";
-  const until = () => t("settings.quietUntil", { when: momentName(untilMs, Date.now()) });
-  return (
-    <Choice<Quiet | "on" | "off">
-      label={t("settings.quiet")}
-      value={value}
-      options={value === "on" ? [["on", until()], ...PAUSES] : PAUSES}
-      onChange={(pause) => pause !== "on" && keepQuiet(pause === "off" ? undefined : pause)}
-    />
   );
 }

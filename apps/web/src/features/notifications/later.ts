@@ -8,6 +8,7 @@ import { prepareChime } from "./chime.ts";
 import { ListMark } from "./in-view.tsx";
 import { notifyOf } from "./notifications.ts";
 import { NotifyPrompt } from "./notify-prompt.tsx";
+import { AvailabilityLine, AvailabilityMenu } from "./pause.tsx";
 import { keepPushing } from "./push.ts";
 import { RoomLevels } from "./room-level.tsx";
 
@@ -17,6 +18,8 @@ export const additions: LaterAdditions = {
     { rank: 65, View: AnnounceDue },
   ],
   banners: [{ rank: 20, View: NotifyPrompt }],
+  sidebarFooter: [{ rank: 10, View: AvailabilityLine }],
+  besideOwnName: [{ rank: 10, View: AvailabilityMenu }],
   overMessages: [{ rank: 95, View: ListMark }],
   roomMenu: [{ rank: 5, View: RoomLevels }],
   settings: [

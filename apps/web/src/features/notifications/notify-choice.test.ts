@@ -1,12 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import {
-  askPermission,
-  keepQuiet,
-  notifyChoice,
-  QUIET_ALWAYS,
-  quietEndMs,
-  quietUntil,
-} from "./notify-choice.ts";
+import { askPermission, keepQuiet, notifyChoice, quietEndMs, quietUntil } from "./notify-choice.ts";
 
 const at = (text: string) => new Date(text).getTime();
 
@@ -46,7 +39,7 @@ test("it ends by itself, and who shows it is told", () => {
   expect(shown).toEqual([0, at("2026-03-02T23:00:00"), 0]);
   keepQuiet("always");
   vi.advanceTimersByTime(100 * 24 * 60 * 60_000);
-  expect(quietUntil.getSnapshot()).toBe(QUIET_ALWAYS);
+  expect(quietUntil.getSnapshot()).toBe(Number.MAX_SAFE_INTEGER);
   keepQuiet(undefined);
   expect(quietUntil.getSnapshot()).toBe(0);
   stop();

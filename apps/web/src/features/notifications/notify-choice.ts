@@ -1,14 +1,11 @@
 // This browser's notification settings.
-import type { Notify, Observable } from "@parley/client/browser";
+import { type Notify, type Observable, UNTIL_RESUMED } from "@parley/client/browser";
 import { keptValue, read, write } from "../../chat/local-storage.ts";
 import { Store } from "../../chat/store.ts";
 
 const NOTIFY: readonly Notify[] = ["none", "mentions", "all"];
 
-export type Quiet = "hour" | "morning" | "always";
-
-/** The end time of "until I turn it off". */
-export const QUIET_ALWAYS = Number.MAX_SAFE_INTEGER;
+export type Quiet = "halfHour" | "hour" | "morning" | "always";
 
 const NOTIFY_KEY = "parley:notify";
 const OFFERED_KEY = "parley:notify-offered";
@@ -93,9 +90,9 @@ export function chooseSound(isOn: boolean): void {
   notifySettings.notify();
 }
 
-/** By this device's clock. */
 export function quietEndMs(choice: Quiet, nowMs: number): number {
-  if (choice === "always") return QUIET_ALWAYS;
+  if (choice === "always") return UNTIL_RESUMED;
+  if (choice === "halfHour") return nowMs + HOUR_MS / 2;
   if (choice === "hour") return nowMs + HOUR_MS;
   const now = new Date(nowMs);
   const day = now.getDate() + (now.getHours() < NIGHT_ENDS_HOUR ? 0 : 1);
@@ -108,7 +105,7 @@ export function keepQuiet(choice: Quiet | undefined): void {
   notifySettings.notify();
 }
 
-/** When "do not disturb" ends, or 0 if it is off. */
+/** When this browser's own "do not disturb" ends, or 0 if it is off. */
 export const quietUntil: Observable<number> = {
   getSnapshot: () => {
     const untilMs = keptValue(QUIET_KEY);

@@ -20,6 +20,7 @@ export const { english, t } = catalogue({
     "Notifications are blocked. Allow them in your browser's site settings.",
   "settings.quiet": "Do not disturb",
   "settings.quietOff": "Off",
+  "settings.quietHalfHour": "For 30 minutes",
   "settings.quietHour": "For 1 hour",
   "settings.quietMorning": "Until tomorrow morning",
   "settings.quietAlways": "Until I turn it off",
@@ -41,6 +42,12 @@ export const { english, t } = catalogue({
   "keywords.long": "A keyword is too long. Separate them with commas.",
   "keywords.many": "You can have up to {count} keywords.",
 
+  "away.menu": "Do not disturb, or away",
+  "away.begin": "Set yourself as away",
+  "away.end": "Set yourself as active",
+  "away.shown": "Others see you as away",
+
+  "days.label": "Quiet all day on",
   "hours.label": "Quiet hours",
   "hours.from": "Every day from",
   "hours.until": "Until",

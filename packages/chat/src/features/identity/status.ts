@@ -1,4 +1,4 @@
-// A status: an emoji and a line of text beside a person's name, until a date.
+// A status: an emoji and a line of text beside a person's name, until a date. And being away.
 import { LIMITS, ParleyError } from "@parley/protocol";
 import { ensure, isId } from "../../checks.ts";
 import { onePer, SortedList } from "../../collections.ts";
@@ -8,7 +8,7 @@ import type { ApplyContext } from "../../state/context.ts";
 import type { ChatState } from "../../state/state.ts";
 import type { AccountRow } from "../../state/tables.ts";
 import { accountView } from "../../state/views.ts";
-import { STATE_VERSION_0_2_0 } from "../../state-version.ts";
+import { STATE_VERSION_0_2_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { checkLine, cleanLine, LINES, validateShown } from "../../text.ts";
 
 export const NO_STATUS = { statusEmoji: "", statusText: "", statusUntilMs: 0 };
@@ -61,6 +61,16 @@ const setStatus = write("setStatus", {
   },
 });
 
+const setAway = write("setAway", {
+  since: STATE_VERSION_0_4_0,
+  costUs: 2_000,
+  isRateLimited: true,
+  retryKey: ({ away }) => [away],
+  apply(context, account, { away }) {
+    if (account.away !== away) context.publishAccount(account, { away });
+  },
+});
+
 /** Removes the statuses that have ended. If the clocks were set, the others keep their length. */
 function expireStatuses(context: ApplyContext, setByMs: number): void {
   const { state, dateMs } = context;
@@ -74,7 +84,7 @@ function expireStatuses(context: ApplyContext, setByMs: number): void {
 }
 
 export const STATUS_FEATURE: Feature = {
-  operations: [setStatus],
+  operations: [setStatus, setAway],
   onClocksSet: expireStatuses,
   timer(state) {
     const statuses = statusesOf(state);

@@ -106,3 +106,19 @@ test("only the quoted author hears of a quote, and only somebody added hears by 
   expect(await resets()).toMatchObject([{ added: { byAccountId: ann.id } }, {}]);
   expect((await resets())[1]).not.toHaveProperty("added.byAccountId");
 });
+
+test("others see a pause and being away, but not the quiet days", async () => {
+  const { ann, bob } = await team();
+  const told = await bob.listen("accountChanged");
+  const quietDays = { days: [6, 7], timeZone: "Europe/Berlin" };
+  const settings = async () => (await ann.call("getNotifications")).settings;
+  await ann.call("setNotifications", { quietDays });
+  await ann.call("setNotifications", { pausedUntilMs: 9e12 });
+  await ann.call("setAway", { away: true });
+  expect(await settings()).toMatchObject({ quietDays, pausedUntilMs: 9e12 });
+  await ann.call("setNotifications", { pausedUntilMs: 0, quietDays: { days: [], timeZone: "" } });
+  expect(await settings()).toEqual({ level: 0, keywords: [], rooms: [] });
+  const [paused, away, resumed] = await told();
+  expect([paused, away]).toMatchObject([{ pausedUntilMs: 9e12 }, { away: true }]);
+  expect(resumed).toEqual({ ...away, pausedUntilMs: undefined });
+});

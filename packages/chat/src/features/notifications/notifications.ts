@@ -13,6 +13,7 @@ import {
   NO_NOTIFICATION_SETTINGS,
   type NotificationLevel,
   NotificationSettings,
+  type QuietDays,
   QuietHours,
 } from "@parley/protocol";
 import { checkRoomId, ensure, isWhole, tooLarge } from "../../checks.ts";
@@ -23,7 +24,7 @@ import { membershipOf } from "../../state/access.ts";
 import { pending, since } from "../../state/catch-up.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
 import type { MemberRow } from "../../state/tables.ts";
-import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
+import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { checkLine, type Line, validateShown } from "../../text.ts";
 import { roomPreferenceEvent } from "../identity/index.ts";
 
@@ -46,34 +47,47 @@ const getNotifications = read("getNotifications", {
 });
 
 const setNotifications = write("setNotifications", {
-  since: STATE_VERSION_0_3_0,
+  since: ({ quietDays, pausedUntilMs }) =>
+    (quietDays ?? pausedUntilMs) === undefined ? STATE_VERSION_0_3_0 : STATE_VERSION_0_4_0,
   isRateLimited: true,
   costUs: 2_000,
   // Words and time zones need tables that may differ between nodes.
   prepare(request) {
-    const zone = request.quietHours?.timeZone;
-    ensure(zone === undefined || (TIME_ZONE.test(zone) && isTimeZone(zone)), NO_ZONE);
+    const { quietHours, quietDays } = request;
+    for (const quiet of [quietHours, quietDays?.days.length ? quietDays : undefined]) {
+      ensure(!quiet || (TIME_ZONE.test(quiet.timeZone) && isTimeZone(quiet.timeZone)), NO_ZONE);
+    }
     return { ...request, keywords: validateKeywords(request.keywords) };
   },
-  check({ level, keywords, quietHours }) {
+  check({ level, keywords, quietHours, quietDays, pausedUntilMs = 0 }) {
     checkLevel(level ?? LEVELS.default);
     checkCount(keywords);
     for (const keyword of keywords) checkLine(KEYWORD, keyword);
     if (quietHours !== undefined) checkQuietHours(quietHours);
+    if (quietDays !== undefined) checkQuietDays(quietDays);
+    ensure(isWhole(pausedUntilMs), "The end of the pause is out of range.");
   },
-  retryKey: ({ level, keywords, clearKeywords, quietHours, clearQuietHours }) => [
+  retryKey: ({ level, keywords, quietHours, quietDays, pausedUntilMs, ...clears }) => [
     level ?? "unchanged",
     keywords.join(),
-    clearKeywords,
+    clears.clearKeywords,
     quietHours && QuietHours.encode(quietHours).finish(),
-    clearQuietHours,
+    clears.clearQuietHours,
+    quietDays && `${quietDays.days} ${quietDays.timeZone}`,
+    pausedUntilMs,
   ],
-  apply(context, { id }, { level, keywords, clearKeywords, quietHours, clearQuietHours }) {
-    change(context, id, (before) => ({
+  apply(context, account, command) {
+    const { level, keywords, quietHours, quietDays, pausedUntilMs } = command;
+    change(context, account.id, (before) => ({
       level: level ?? before.level,
-      keywords: keywords.length > 0 || clearKeywords ? keywords : before.keywords,
-      quietHours: quietHours ?? (clearQuietHours ? undefined : before.quietHours),
+      keywords: keywords.length > 0 || command.clearKeywords ? keywords : before.keywords,
+      quietHours: quietHours ?? (command.clearQuietHours ? undefined : before.quietHours),
+      quietDays: quietDays?.days.length === 0 ? undefined : (quietDays ?? before.quietDays),
+      pausedUntilMs: (pausedUntilMs ?? before.pausedUntilMs) || undefined,
     }));
+    if (pausedUntilMs !== undefined && pausedUntilMs !== account.pausedUntilMs) {
+      context.publishAccount(account, { pausedUntilMs });
+    }
   },
 });
 
@@ -174,6 +188,12 @@ function checkQuietHours({ startMinute, endMinute, timeZone }: QuietHours): void
   ensure(isInDay, "Quiet hours must start and end between 00:00 and 23:59.");
   ensure(startMinute !== endMinute, "Quiet hours can't start and end at the same time.");
   ensure(TIME_ZONE.test(timeZone), NO_ZONE);
+}
+
+function checkQuietDays({ days, timeZone }: QuietDays): void {
+  const isAscending = days.every((day, at) => day > (days[at - 1] ?? 0) && day <= 7);
+  ensure(isAscending, "List each quiet day once, in order, from 1 for Monday to 7 for Sunday.");
+  ensure(TIME_ZONE.test(timeZone) || (timeZone === "" && days.length === 0), NO_ZONE);
 }
 
 function settingsEvent(revision: number, settings: Uint8Array): Uint8Array {

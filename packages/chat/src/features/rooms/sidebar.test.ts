@@ -59,3 +59,21 @@ test("the newest messages are those of one's own rooms, and not from a hidden hi
   await bob.call("leaveRoom", { roomId: hall });
   expect(await newest()).toMatchObject([{ roomId: vault }]);
 });
+
+test("a room is in one section at most, and goes back when that is deleted", async () => {
+  const { ann, bob } = await team();
+  const [one, two] = [await ann.room("one", 1), await ann.room("two", 1)];
+  const secret = await bob.room("secret", 2);
+  const sections = async () => (await ann.call("getSidebar")).sidebar?.own?.sections;
+  const work = await ann.call("saveSection", { name: " Work ", addRoomIds: [one, two, secret] });
+  const play = await ann.call("saveSection", { name: "Play", addRoomIds: [two], position: 0 });
+  await ann.call("saveSection", { sectionId: work.sectionId, folded: true });
+  expect(await sections()).toEqual([
+    { id: play.sectionId, name: "Play", folded: false, roomIds: [two] },
+    { id: work.sectionId, name: "Work", folded: true, roomIds: [one] },
+  ]);
+  await expect(bob.call("saveSection", { sectionId: work.sectionId })).rejects.toThrow("no longer");
+  await expect(ann.call("saveSection", {})).rejects.toThrow("name");
+  for (const { sectionId } of [work, play]) await ann.call("deleteSection", { sectionId });
+  expect(await sections()).toBeUndefined();
+});

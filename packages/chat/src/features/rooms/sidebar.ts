@@ -1,15 +1,23 @@
 // How an account has arranged its list of rooms. A closed conversation is only a sequence number
 // that clients compare with the room's, so the send that brings it back does no work here.
-import { EventFields, envelope, Sidebar } from "@parley/protocol";
-import { checkRoomId, checkSeq, ensure } from "../../checks.ts";
+import {
+  EventFields,
+  envelope,
+  Sidebar,
+  type SidebarSection,
+  SidebarSections,
+} from "@parley/protocol";
+import { NO_BYTES } from "../../bytes.ts";
+import { checkRoomId, checkSeq, ensure, isWhole } from "../../checks.ts";
 import { erasedWithAccount, type Feature } from "../../feature.ts";
-import { read, write } from "../../operation.ts";
+import { everyField, read, write } from "../../operation.ts";
 import { query } from "../../sql/database.ts";
-import { bool, int, rowId, Table } from "../../sql/table.ts";
+import { blobOrNull, bool, int, rowId, Table } from "../../sql/table.ts";
 import { isDirect, membershipOf } from "../../state/access.ts";
 import { pending, since } from "../../state/catch-up.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
-import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
+import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
+import { checkSection, cleanSection, withSection } from "./sidebar-sections.ts";
 
 const SIDEBARS = new Table("sidebars", {
   tag: 45,
@@ -21,7 +29,10 @@ const SIDEBARS = new Table("sidebars", {
     directFolded: bool,
     /** The last change, here or among the closed conversations. */
     revision: int,
+    /** An encoded SidebarSections. */
+    sections: blobOrNull,
   },
+  addedFrom: "sections",
 });
 type SidebarRow = typeof SIDEBARS.blank;
 
@@ -79,6 +90,45 @@ const closeConversation = write("closeConversation", {
   },
 });
 
+const saveSection = write("saveSection", {
+  since: STATE_VERSION_0_4_0,
+  costUs: 5_000,
+  isRateLimited: true,
+  normalise: cleanSection,
+  check: checkSection,
+  retryKey: everyField,
+  apply(context, { id }, command) {
+    const isMember = (roomId: number) => context.state.member(roomId, id) !== undefined;
+    const sectionId = command.sectionId || context.revision;
+    changeSections(context, id, (before) => withSection(before, sectionId, command, isMember));
+    return { sectionId };
+  },
+});
+
+const deleteSection = write("deleteSection", {
+  since: STATE_VERSION_0_4_0,
+  costUs: 2_000,
+  isRateLimited: true,
+  check: ({ sectionId }) => ensure(isWhole(sectionId), "The section's id is out of range."),
+  retryKey: ({ sectionId }) => [sectionId],
+  apply(context, account, { sectionId }) {
+    changeSections(context, account.id, (before) => before.filter(({ id }) => id !== sectionId));
+  },
+});
+
+function changeSections(
+  context: ApplyContext,
+  accountId: number,
+  change: (before: readonly SidebarSection[]) => SidebarSection[],
+): void {
+  const row = rowOf(context, accountId);
+  const before = row.sections ?? NO_BYTES;
+  const sections = change(SidebarSections.decode(before).sections);
+  const after = SidebarSections.encode({ sections }).finish();
+  if (Buffer.compare(before, after) === 0) return;
+  publish(context, { ...row, sections: sections.length > 0 ? after : null });
+}
+
 const getSidebar = read("getSidebar", {
   answer(rows, account, { withNewest }) {
     const newest = withNewest ? rows.db.all(NEWEST, account.id) : [];
@@ -100,9 +150,9 @@ function publish(context: ApplyContext, row: SidebarRow): void {
 }
 
 function sidebarView({ db }: Pick<Rows, "db">, row: SidebarRow): Sidebar {
-  const { accountId, revision: _, ...choices } = row;
+  const { accountId, revision: _, sections, ...choices } = row;
   const closed = db.all(CLOSED_BY, accountId).map(({ roomId, seq }) => ({ roomId, seq }));
-  return { ...choices, closed };
+  return { ...choices, closed, own: sections ? SidebarSections.decode(sections) : undefined };
 }
 
 function sidebarEvent(revision: number, sidebar: Sidebar): Uint8Array {
@@ -110,7 +160,7 @@ function sidebarEvent(revision: number, sidebar: Sidebar): Uint8Array {
 }
 
 export const SIDEBAR_FEATURE: Feature = {
-  operations: [updateSidebar, closeConversation, getSidebar],
+  operations: [updateSidebar, closeConversation, saveSection, deleteSection, getSidebar],
   tables: [erasedWithAccount(SIDEBARS), erasedWithAccount(CLOSED)],
   catchUp({ rows, account, after }) {
     const row = rowOf(rows, account.id);

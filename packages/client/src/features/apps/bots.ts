@@ -85,3 +85,8 @@ export class Ephemerals extends ObservableValue<readonly Ephemeral[]> {
     this.set(next.body === "" ? others : [...others, next].slice(-EPHEMERALS_MAX));
   }
 }
+
+/** No app answers for it. The servers end such a bot's username with its id. */
+export function isRoomWebhook(account: Account | undefined): boolean {
+  return account?.bot === true && account.username.endsWith(`-${account.id}`);
+}

@@ -27,6 +27,7 @@ const LATER: { readonly [N in CallName]?: CoverageName } = {
   markSeen: "messages-marked-seen",
   markThreadUnread: "replies-marked-unread",
   updateSidebar: "sidebars-arranged",
+  saveSection: "sections-saved",
   closeConversation: "conversations-closed",
   setNotifications: "notifications-set",
   setRoomNotifications: "room-levels-set",

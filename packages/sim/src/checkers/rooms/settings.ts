@@ -66,10 +66,19 @@ export class Settings implements Checker {
       this.#set(`sidebar of ${accountId}`, index, choices);
     } else if (op?.$case === "closeConversation") {
       this.#set(`sidebar of ${accountId}`, index, { [op.value.roomId]: op.value.seq });
+    } else if (op?.$case === "saveSection") {
+      const { sectionId, name } = op.value;
+      this.#set(`sidebar of ${accountId}`, index, { [`section ${sectionId || index}`]: name });
+    } else if (op?.$case === "deleteSection") {
+      this.#set(`sidebar of ${accountId}`, index, { [`section ${op.value.sectionId}`]: "" });
+    } else if (op?.$case === "setAway") {
+      this.#set(`account ${accountId}`, index, { away: op.value.away });
     } else if (op?.$case === "setNotifications") {
-      const { level, keywords, clearKeywords } = op.value;
+      const { level, keywords, clearKeywords, quietDays, pausedUntilMs } = op.value;
       const words = keywords.length > 0 || clearKeywords ? keywords.join() : undefined;
-      this.#set(notifications, index, { level, keywords: words });
+      this.#set(notifications, index, { level, keywords: words, pausedUntilMs });
+      this.#set(notifications, index, { days: quietDays?.days.join() });
+      this.#set(`account ${accountId}`, index, { pausedUntilMs });
     } else if (op?.$case === "setRoomNotifications") {
       this.#set(notifications, index, { [op.value.roomId]: op.value.level });
     } else if (op?.$case === "setRoomPreference" && op.value.muted === false) {
@@ -94,13 +103,35 @@ export class Settings implements Checker {
   /** The workload asks only for the caller's own profile. */
   onAnswer(_client: string, accountId: number, { name, response }: Answer): void {
     if (name === "getSidebar") {
-      const { closed = [], ...choices } = response.sidebar ?? {};
+      const { closed = [], own, ...choices } = response.sidebar ?? {};
       const seqs = Object.fromEntries(closed.map(({ roomId, seq }) => [roomId, seq]));
-      this.#compare(`sidebar of ${accountId}`, response.revision, { ...choices, ...seqs });
+      const names = Object.fromEntries(
+        own?.sections.map((one) => [`section ${one.id}`, one.name]) ?? [],
+      );
+      this.#compare(`sidebar of ${accountId}`, response.revision, {
+        ...choices,
+        ...seqs,
+        ...names,
+      });
+    } else if (name === "getAccount" && response.account !== undefined) {
+      const { id, away, pausedUntilMs } = response.account;
+      this.#compare(`account ${id}`, response.revision, { away, pausedUntilMs });
     } else if (name === "getNotifications") {
-      const { level, keywords = [], rooms = [] } = response.settings ?? {};
+      const {
+        level,
+        keywords = [],
+        rooms = [],
+        quietDays,
+        pausedUntilMs,
+      } = response.settings ?? {};
       const levels = Object.fromEntries(rooms.map((one) => [one.roomId, one.level]));
-      const told = { level, keywords: keywords.join(), ...levels };
+      const told = {
+        level,
+        keywords: keywords.join(),
+        days: quietDays?.days.join(),
+        pausedUntilMs,
+        ...levels,
+      };
       this.#compare(`notifications of ${accountId}`, response.revision, told);
     } else if (name === "getProfileDetails") {
       const { jobTitle, timeZone, revision } = response;

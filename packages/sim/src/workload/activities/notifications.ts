@@ -20,6 +20,15 @@ async function closeConversation({ calls, random }: Person): Promise<void> {
   await calls.write("closeConversation", { roomId, seq: random.chance(0.7) ? lastSeq : 0 });
 }
 
+/** Adds a section, or changes or deletes one. */
+async function arrangeSection(me: Person): Promise<void> {
+  const { calls, random } = me;
+  const sections = (await calls.look("getSidebar", {}))?.sidebar?.own?.sections ?? [];
+  const sectionId = random.pick([0, ...sections.map(({ id }) => id)]);
+  if (sectionId > 0 && random.chance(0.3)) await calls.write("deleteSection", { sectionId });
+  else await calls.write("saveSection", { sectionId, name: me.text(), addRoomIds: [...me.rooms] });
+}
+
 export const CATCHING_UP = {
   /** Then reads a reaction or an addition, and often a message, alone or with those before it. */
   async activity({ calls, random }) {
@@ -48,9 +57,23 @@ export const CATCHING_UP = {
 
   async "arrange-sidebar"(me) {
     const { calls, random } = me;
-    if (random.chance(0.5)) await closeConversation(me);
+    if (random.chance(0.4)) await arrangeSection(me);
+    else if (random.chance(0.5)) await closeConversation(me);
     else await calls.write("updateSidebar", { [random.pick(SIDEBAR_CHOICES)]: random.chance(0.6) });
     await calls.look("getSidebar", {});
+  },
+
+  /** Often from two devices at once, which have both read the same draft. */
+  async "save-draft"(me, roomId) {
+    const { calls, random } = me;
+    const { drafts = [] } = (await calls.look("listDrafts", {})) ?? {};
+    const baseRevision = drafts.find((one) => one.roomId === roomId)?.revision ?? 0;
+    const save = (deviceId: string) => {
+      const text = random.chance(0.8) ? me.text() : "";
+      return calls.write("saveDraft", { roomId, text, deviceId, baseRevision });
+    };
+    await Promise.all(random.pick([["desk"], ["desk", "phone"]]).map(save));
+    await calls.look("listDrafts", {});
   },
 
   async "set-notifications"(me, roomId) {
@@ -59,6 +82,8 @@ export const CATCHING_UP = {
       { level: someLevel(me) },
       { keywords: [me.text()] },
       { clearKeywords: true },
+      { pausedUntilMs: random.int(3) },
+      { quietDays: { days: random.pick([[], [6, 7]]), timeZone: "UTC" } },
     ]);
     if (random.chance(0.4)) await calls.write("setNotifications", choice);
     else await calls.write("setRoomNotifications", { roomId, level: someLevel(me) });
@@ -70,5 +95,7 @@ export const CATCHING_UP = {
     const change = random.pick([{ jobTitle: me.text() }, { timeZone: random.pick(TIME_ZONES) }]);
     await calls.write("setProfileDetails", change);
     await calls.look("getProfileDetails", {});
+    await calls.write("setAway", { away: random.chance(0.5) });
+    await calls.look("getAccount", { accountId: me.client.accountId });
   },
 } satisfies Record<string, Activity>;

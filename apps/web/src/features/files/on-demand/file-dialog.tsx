@@ -1,4 +1,4 @@
-// Plays or shows one file. What is neither video, audio nor PDF is shown as plain text.
+// Plays or shows one file. What is neither video, audio nor PDF is shown as text.
 import type { Attachment } from "@parley/client/browser";
 import { downloadRange, playableTypeOf } from "@parley/client/files";
 import { type FC, useRef, useState } from "react";
@@ -8,6 +8,7 @@ import { type Run, useAction, useLoaded } from "../../../ui/hooks.ts";
 import { type Closable, Modal } from "../../../ui/modal.tsx";
 import { Alert } from "../../../ui/parts.tsx";
 import { linkTo } from "./link.ts";
+import { rowsOf, Sheet } from "./sheet.tsx";
 import { t } from "./texts.ts";
 import "./opened.css";
 
@@ -93,16 +94,19 @@ function Pdf({ file }: FileProps) {
   );
 }
 
-function Text({ file: { fileId, size } }: FileProps) {
+function Text({ file: { fileId, name, size } }: FileProps) {
   const { client } = useChat();
-  const { value: text, problem } = useLoaded(async () => {
+  const { value, problem } = useLoaded(async () => {
     const bytes = await downloadRange(client, fileId, 0, Math.min(size, TEXT_BYTES_MAX));
     // Windows writes many logs in UTF-16.
     const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : "utf-8";
-    return new TextDecoder(encoding).decode(bytes, { stream: true });
+    const text = new TextDecoder(encoding).decode(bytes, { stream: true });
+    return { text, rows: /\.[ct]sv$/i.test(name) ? rowsOf(text) : undefined };
   });
+  const { text, rows } = value ?? {};
   if (text === undefined) return problem ? <Alert text={problem} /> : <p>{t("app.loading")}</p>;
   if (text.includes("\0")) return <p>{t("files.cannotOpen")}</p>;
+  if (rows) return <Sheet rows={rows} isCut={size > TEXT_BYTES_MAX} />;
   return (
     <>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: keyboards must reach what scrolls */}

@@ -4,9 +4,9 @@ import { fileSize } from "../../../ui/format.ts";
 import { useLoaded } from "../../../ui/hooks.ts";
 import { t } from "./texts.ts";
 
-/** Servers tell only admins about everyone's files. */
 const NEARLY_FULL = 0.8;
 
+/** Servers tell only admins about everyone's files. */
 export function FileUsage() {
   const { client } = useChat();
   const { value } = useLoaded(() => client.call("getAccount"));

@@ -1,70 +1,132 @@
-// Forwarding fills the other room's draft, so the user can add a comment before sending.
-import { type Attachment, asQuote, type Message, type Room } from "@parley/client/browser";
-import { downloadStream } from "@parley/client/files";
-import { useRef, useState } from "react";
-import { savedDraft } from "../../../chat/local-storage.ts";
+// First the conversation is chosen, and then a comment can be added. Its draft stays as it is.
+import type { Message, Room } from "@parley/client/browser";
+import { useEffect, useRef, useState } from "react";
+import type { Field } from "../../../core/composer/field.ts";
+import { TextField } from "../../../core/composer/text-field.tsx";
+import { useWhyNot } from "../../../core/composer/why-not.ts";
+import { Excerpt } from "../../../core/messages/excerpt.tsx";
 import { useName } from "../../../core/people/names.tsx";
 import { Match, matches } from "../../../core/rooms/matches.tsx";
 import { useAuthor, useChat, useRooms } from "../../../ui/chat-context.ts";
+import { placeName, tooLongText } from "../../../ui/format.ts";
 import { useAction } from "../../../ui/hooks.ts";
 import { Combobox, Listbox, useListbox } from "../../../ui/listbox.tsx";
 import { Summary } from "../../../ui/markdown/summary.tsx";
 import { type Closable, Modal } from "../../../ui/modal.tsx";
-import { Alert, Status } from "../../../ui/parts.tsx";
-import { goTo, pathOf } from "../../../ui/route.ts";
+import { Alert, PrimaryButton, QuietButton, Status } from "../../../ui/parts.tsx";
+import { goTo } from "../../../ui/route.ts";
+import { toast } from "../../../ui/toast.tsx";
+import { useTyped } from "../../../ui/typed.tsx";
+import { COMMENT_BYTES_MAX, forward } from "./forward.ts";
 import { t } from "./texts.ts";
+import "./forward.css";
 
-export function ForwardDialog({ message, onClose }: Closable & { readonly message: Message }) {
-  const chat = useChat();
-  const { run, isBusy, problem } = useAction();
-  const [text, setText] = useState("");
-  const preview = useRef<HTMLElement>(null);
-  const name = useName(message.authorId, useAuthor(message)).replace(/[[\]]/g, "");
-  const others = useRooms().rooms.filter(({ id }) => id !== message.roomId);
-  const list = useListbox(matches(others, text, chat.accountId));
-  const copyOf = async (file: Attachment) => {
-    // The browser keeps blobs outside the page's memory.
-    const parts: Blob[] = [];
-    for await (const bytes of downloadStream(chat.client, file)) {
-      if (preview.current === null) break;
-      parts.push(new Blob([bytes]));
-    }
-    return new File(parts, file.name);
-  };
-  const forward = async ({ id }: Room) => {
-    const files = await Promise.all(message.attachments.map(copyOf));
-    // Closing the dialog during the download cancels.
-    if (preview.current === null) return;
-    chat.uploads(id, 0).add(files);
-    const path = pathOf({ ...message, thread: message.threadRootSeq });
-    const quote = asQuote(`[${t("forward.from", { name })}](${path})\n\n${message.body}`);
-    const draft = savedDraft(chat.scope, id, 0);
-    draft.set(`${quote}\n${draft.get()}`);
-    onClose();
-    goTo(id);
-  };
-  const pick = (room: Room | undefined) => room && !isBusy && run(() => forward(room));
+type ForwardProps = Closable & { readonly message: Message };
+
+export function ForwardDialog({ message, onClose }: ForwardProps) {
+  const { rooms } = useRooms();
+  const [roomId, setRoomId] = useState(0);
+  const room = rooms.find(({ id }) => id === roomId);
   return (
-    <Modal title={t("forward.title")} onClose={onClose}>
-      <bdi className="quote" ref={preview}>
-        <Summary message={message} />
-      </bdi>
+    <Modal title={t("forward.title")} className="forward" onClose={onClose}>
+      <div className="linked-message">
+        <Excerpt message={message}>
+          <Summary message={message} />
+        </Excerpt>
+      </div>
+      {room ? (
+        <Comment message={message} room={room} onBack={() => setRoomId(0)} onClose={onClose} />
+      ) : (
+        <Choose rooms={rooms.filter(({ id }) => id !== message.roomId)} onPick={setRoomId} />
+      )}
+    </Modal>
+  );
+}
+
+function Choose({ rooms, onPick }: { rooms: readonly Room[]; onPick: (roomId: number) => void }) {
+  const [text, setText] = useState("");
+  const list = useListbox(matches(rooms, text, useChat().accountId));
+  return (
+    <>
       <Combobox
         list={list}
         aria-label={t("forward.to")}
         placeholder={t("forward.to")}
         value={text}
         onText={setText}
-        onEnter={() => pick(list.active)}
+        onEnter={() => onPick(list.active?.id ?? 0)}
       />
-      <Alert text={problem} />
-      <Status
-        className="empty"
-        text={isBusy ? t("app.loading") : list.active ? "" : t("forward.nothing")}
-      />
-      <Listbox list={list} className="picks" label={t("forward.rooms")} onPick={pick}>
+      <Status className="empty" text={list.active ? "" : t("forward.nothing")} />
+      <Listbox
+        list={list}
+        className="picks"
+        label={t("forward.rooms")}
+        onPick={({ id }) => onPick(id)}
+      >
         {(room) => <Match one={room} />}
       </Listbox>
-    </Modal>
+    </>
+  );
+}
+
+function Comment(props: ForwardProps & { readonly room: Room; readonly onBack: () => void }) {
+  const { message, room, onBack, onClose } = props;
+  const chat = useChat();
+  const { run, isBusy, problem } = useAction();
+  const field = useRef<Field>(null);
+  const comment = useTyped(`forward ${message.id}`, "");
+  const [hugeText, setHugeText] = useState("");
+  const author = useName(message.authorId, useAuthor(message));
+  const name = placeName(room, chat.accountId);
+  const refusal = useWhyNot(room, 0) || tooLongText(comment.field.value, COMMENT_BYTES_MAX);
+  const stop = useRef<AbortController>(undefined);
+  useEffect(() => {
+    field.current?.focus();
+    return () => stop.current?.abort();
+  }, []);
+  const send = async () => {
+    stop.current = new AbortController();
+    await forward(
+      chat,
+      { message, author, room, comment: comment.field.value },
+      stop.current.signal,
+    );
+    comment.forget();
+    onClose();
+    toast({
+      text: t("forward.done", { name }),
+      action: { label: t("forward.open"), run: () => goTo(room.id) },
+    });
+  };
+  const submit = () => refusal === "" && !isBusy && void run(send);
+  return (
+    <>
+      <p className="line">
+        <strong>{t("forward.chosen", { name })}</strong>
+        <QuietButton label={t("forward.change")} onClick={onBack} />
+      </p>
+      <TextField
+        field={field}
+        roomId={room.id}
+        value={comment.field.value}
+        isReadOnly={isBusy}
+        label={t("forward.comment")}
+        placeholder={t("forward.comment")}
+        onText={(text) => {
+          setHugeText("");
+          comment.set(text);
+        }}
+        onKey={() => false}
+        onEnter={submit}
+        onHugeText={setHugeText}
+      />
+      <Alert text={refusal || tooLongText(hugeText, COMMENT_BYTES_MAX) || problem} />
+      <PrimaryButton
+        label={t("message.forward")}
+        disabled={refusal !== ""}
+        aria-busy={isBusy}
+        onClick={submit}
+      />
+    </>
   );
 }

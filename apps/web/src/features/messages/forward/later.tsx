@@ -14,5 +14,5 @@ function ForwardItem({ message }: MessageMenuProps) {
     open(({ onClose }) => <ForwardDialog message={message} onClose={onClose} />, {
       isOfRoom: true,
     });
-  return <MenuEntry icon="forward" label={t("message.forward")} onSelect={forward} />;
+  return <MenuEntry icon="forward" label={t("message.forward")} shortcut="F" onSelect={forward} />;
 }

@@ -8,5 +8,10 @@ export const { english, t } = catalogue({
   "forward.to": "Search your conversations",
   "forward.rooms": "Conversations",
   "forward.nothing": "No results",
+  "forward.chosen": "To {name}",
+  "forward.change": "Change",
+  "forward.comment": "Add a comment, if you like",
+  "forward.done": "Forwarded to {name}.",
+  "forward.open": "Open",
   "forward.from": "Forwarded from {name}",
 });

@@ -29,5 +29,7 @@ function SaveItem({ message, run }: MessageMenuProps) {
   const { roomId, seq } = message;
   const label = t(isSaved ? "saved.remove" : "saved.add");
   const toggle = () => run(() => client.call("saveMessage", { roomId, seq, saved: !isSaved }));
-  return useIsUpgraded() && <MenuEntry icon={BOOKMARK} label={label} onSelect={toggle} />;
+  return (
+    useIsUpgraded() && <MenuEntry icon={BOOKMARK} label={label} shortcut="S" onSelect={toggle} />
+  );
 }

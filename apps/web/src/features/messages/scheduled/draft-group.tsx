@@ -1,9 +1,15 @@
-// What the user has begun to write in this browser.
+// What the user has begun to write.
 import type { Room } from "@parley/client/browser";
 import { useSyncExternalStore } from "react";
-import { draftedRooms, placesOfDrafts, savedDraft } from "../../../chat/local-storage.ts";
+import {
+  draftedRooms,
+  editedDraft,
+  placesOfDrafts,
+  savedDraft,
+} from "../../../chat/local-storage.ts";
 import { useChat, useRooms } from "../../../ui/chat-context.ts";
 import { placeName } from "../../../ui/format.ts";
+import { useStore } from "../../../ui/hooks.ts";
 import { Icon } from "../../../ui/icon.tsx";
 import { excerptOf } from "../../../ui/markdown/markdown.tsx";
 import { Button } from "../../../ui/parts.tsx";
@@ -19,8 +25,9 @@ interface Draft {
 export function useDrafts(): readonly Draft[] {
   const { scope } = useChat();
   const { rooms } = useRooms();
-  useSyncExternalStore(draftedRooms.subscribe, () => placesOfDrafts(scope).join());
-  return placesOfDrafts(scope).flatMap(([roomId, threadRootSeq]) => {
+  useSyncExternalStore(draftedRooms.subscribe, () => JSON.stringify(placesOfDrafts(scope)));
+  useStore(editedDraft);
+  return placesOfDrafts(scope).flatMap(({ roomId, threadRootSeq }) => {
     const room = rooms.find(({ id }) => id === roomId);
     return room ? { room, threadRootSeq } : [];
   });

@@ -25,6 +25,7 @@ export const threads: Feature = {
       icon: "thread",
       label: t("message.thread"),
       isInThreads: false,
+      shortcut: "T",
       run: ({ roomId, seq }) => goTo(roomId, 0, seq),
     },
   ],

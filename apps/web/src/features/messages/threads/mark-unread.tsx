@@ -25,7 +25,9 @@ export function MarkUnread({ message, run }: MessageMenuProps) {
     });
     if (!isDone) mark(0);
   };
-  return <MenuEntry icon="unread" label={t("thread.markUnread")} onSelect={markUnread} />;
+  return (
+    <MenuEntry icon="unread" label={t("thread.markUnread")} shortcut="U" onSelect={markUnread} />
+  );
 }
 
 /** After a mark, here or on another device, the open panel reads nothing until the user replies. */

@@ -75,3 +75,24 @@ export function clearItem(chat: Chat, item: ActivityItem, room: Room): void {
     undos.add(undo);
   }
 }
+
+/** Takes back what opening has read. Behind its read position, a room can only be marked. */
+export async function restoreItem(chat: Chat, item: ActivityItem): Promise<void> {
+  const { kind, roomId, threadRootSeq, messages } = item;
+  const seen = seenOf(chat);
+  const mention = MENTIONS.includes(kind);
+  const marked = messages.filter(({ seq }) => seen.has(roomId, seq));
+  const seq = messages.findLast(({ authorId }) => authorId !== chat.accountId)?.seq ?? 0;
+  if (marked.length > 0) {
+    await seen.mark(
+      marked.map(({ seq }) => ({ roomId, threadRootSeq, seq, mention })),
+      false,
+    );
+  } else if (threadRootSeq > 0) {
+    await chat.reads.settle(roomId, threadRootSeq);
+    await chat.client.call("markThreadUnread", { roomId, seq });
+  } else {
+    await chat.client.call("setRoomPreference", { roomId, markedSeq: seq });
+    toast({ text: t("inbox.roomMarked") });
+  }
+}

@@ -1,12 +1,15 @@
 // One item of the servers' lists.
 import { type ActivityItem, ActivityKind, LIMITS, type Room } from "@parley/client/browser";
 import { type MouseEvent, useEffect } from "react";
+import { flushSync } from "react-dom";
 import { useIsInPlainSight } from "../../../core/messages/cover.ts";
 import { useChat, useServerNowMs } from "../../../ui/chat-context.ts";
 import { clockTime, dayKey, dayName, fullTime } from "../../../ui/format.ts";
 import { useIsOnScreen } from "../../../ui/hooks.ts";
 import { IconButton } from "../../../ui/icon.tsx";
+import { goToView, useRoute } from "../../../ui/route.ts";
 import { toast, toastProblem } from "../../../ui/toast.tsx";
+import { restoreItem } from "./clearing.ts";
 import type { Filter } from "./filters.ts";
 import { About, ItemLines, NamedAvatar, RootLine } from "./item-words.tsx";
 import { step } from "./keys.ts";
@@ -43,13 +46,31 @@ export function ItemRow({ item, room, filter, unreadCount, onClear }: ItemRowPro
           {noticeId > 0 && unreadCount > 0 && <ReadOnSight noticeId={noticeId} />}
         </>
       }
-      tools={filter === "threads" && <Unfollow item={item} />}
+      tools={
+        <>
+          {filter === "threads" && <Unfollow item={item} />}
+          {noticeId === 0 && unreadCount === 0 && <MarkUnread item={item} filter={filter} />}
+        </>
+      }
       onClear={noticeId === 0 && unreadCount > 0 ? onClear : undefined}
     >
       {thread > 0 && noticeId === 0 && <RootLine root={item.root} />}
       <ItemLines item={item} />
     </Row>
   );
+}
+
+function MarkUnread({ item, filter }: Pick<ItemRowProps, "item" | "filter">) {
+  const chat = useChat();
+  const { roomId } = useRoute();
+  if (item.messages.every(({ authorId }) => authorId === chat.accountId)) return null;
+  const restore = ({ currentTarget }: MouseEvent) => {
+    step(currentTarget, 0);
+    // An open conversation would read it again.
+    if (roomId === item.roomId) flushSync(() => goToView(filter));
+    restoreItem(chat, item).catch(toastProblem);
+  };
+  return <IconButton icon="unread" label={t("inbox.unread")} data-press="U" onClick={restore} />;
 }
 
 function Unfollow({ item: { roomId, threadRootSeq: seq, root } }: Pick<ItemRowProps, "item">) {

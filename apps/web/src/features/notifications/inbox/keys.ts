@@ -18,7 +18,8 @@ export const SHORTCUTS: readonly Shortcut[] = [
   onItem(146, "O", t("keys.itemOpen"), (item) => press(item, "O"), "Enter"),
   onItem(147, "R", t("keys.itemReply"), reply),
   onItem(148, "E", t("keys.itemRead"), (item) => press(item, "E") || step(item, 1)),
-  { rank: 149, keys: "Z", about: t("keys.itemUndo"), matches: inList("Z"), run: undoClearing },
+  onItem(149, "U", t("keys.itemUnread"), (item) => press(item, "U")),
+  { rank: 150, keys: "Z", about: t("keys.itemUndo"), matches: inList("Z"), run: undoClearing },
 ];
 
 /** `alias` counts only on the item itself, because its controls have their own use for it. */
@@ -80,7 +81,7 @@ function isOnScreen(item: HTMLElement): boolean {
 }
 
 /** Moves the focus from the item that holds `from` to its neighbour, or else to that item. */
-export function step(from: Element | null, by: -1 | 1): void {
+export function step(from: Element | null, by: -1 | 0 | 1): void {
   const all = items();
   const at = all.findIndex((item) => item.contains(from));
   const next = all[at + by] ?? all[at];

@@ -30,6 +30,8 @@ export const { english, t, rich } = catalogue({
     "{count, plural, one {# room has unread messages.} other {# rooms have unread messages.}}",
   "inbox.catchUp": "Catch up",
   "inbox.read": "Mark as read",
+  "inbox.unread": "Mark as unread",
+  "inbox.roomMarked": "The conversation is unread from that message on.",
   "inbox.cleared": "Marked as read.",
   "inbox.unfollow": "Unfollow",
   "inbox.unfollowed": "Unfollowed the thread.",
@@ -58,5 +60,6 @@ export const { english, t, rich } = catalogue({
   "keys.itemOpen": "Inbox: open",
   "keys.itemReply": "Inbox: reply",
   "keys.itemRead": "Inbox: mark as read",
+  "keys.itemUnread": "Inbox: mark as unread",
   "keys.itemUndo": "Inbox: undo",
 });

@@ -1,5 +1,6 @@
 import { byRank, useAdded } from "../../../core/additions.tsx";
 import type { Shortcut } from "../../../core/feature.ts";
+import { MESSAGE_KEYS } from "../../../core/messages/message-keys.ts";
 import { keyNames } from "../../../text/keys.ts";
 import { type Closable, Modal } from "../../../ui/modal.tsx";
 import { rich, t } from "./texts.ts";
@@ -7,6 +8,17 @@ import { rich, t } from "./texts.ts";
 interface KeyRow extends Pick<Shortcut, "rank" | "keys" | "about"> {
   readonly isInList?: boolean;
 }
+
+const ABOUT = {
+  T: "keys.thread",
+  R: "keys.react",
+  Q: "keys.quote",
+  E: "keys.edit",
+  S: "keys.save",
+  F: "keys.forward",
+  U: "keys.markUnread",
+  Delete: "keys.delete",
+} as const;
 
 /** The keys that the core handles by itself. */
 const coreKeys = (): readonly KeyRow[] => [
@@ -18,6 +30,7 @@ const coreKeys = (): readonly KeyRow[] => [
   { rank: 90, keys: "↑", about: t("keys.editLast") },
   { rank: 95, keys: t("keys.pageKeys"), about: t("keys.page") },
   { rank: 100, keys: "↑ / ↓", about: t("keys.messages"), isInList: true },
+  ...MESSAGE_KEYS.map((keys) => ({ rank: 110, keys, about: t(ABOUT[keys]), isInList: true })),
   { rank: 120, keys: "Escape", about: t("keys.leave") },
   { rank: 130, keys: "Alt ↑ / Alt ↓", about: t("keys.neighbour") },
   { rank: 132, keys: "Alt Shift ↓", about: t("keys.unread") },
@@ -34,7 +47,7 @@ export function ShortcutsDialog({ onClose }: Closable) {
     <Modal title={t("keys.title")} onClose={onClose}>
       <dl className="keys">
         {rows.map(({ keys, about, isInList }) => (
-          <div key={keys}>
+          <div key={about}>
             <dt>
               {isInList ? (
                 rich("keys.inMessages", { keys: <kbd>{keys}</kbd> })

@@ -1,0 +1,52 @@
+import { type DraftPlace, type DraftStore, DraftSync } from "@parley/client/browser";
+import { useEffect } from "react";
+import type { Chat } from "../../../chat/chat.ts";
+import {
+  deviceIdOf,
+  editedDraft,
+  placesOfBases,
+  placesOfDrafts,
+  savedDraft,
+  tellOfKept,
+} from "../../../chat/local-storage.ts";
+import { perChat } from "../../../chat/per-chat.ts";
+import type { LaterAdditions } from "../../../core/feature.ts";
+import { useChat } from "../../../ui/chat-context.ts";
+import { placeName } from "../../../ui/format.ts";
+import { useWindowEvent } from "../../../ui/hooks.ts";
+import { toast } from "../../../ui/toast.tsx";
+import { english, t } from "./texts.ts";
+
+export const additions: LaterAdditions = {
+  background: [{ rank: 80, View: KeepDrafts }],
+  problems: { LIMIT_REACHED: { drafts: english["drafts.limit"] } },
+};
+
+const syncOf = perChat((chat) => new DraftSync(chat.client, chat.sync, storeOf(chat)));
+
+function KeepDrafts() {
+  const sync = syncOf(useChat());
+  useEffect(() => editedDraft.subscribe(() => sync.edited(editedDraft.getSnapshot())), [sync]);
+  useWindowEvent("blur", () => void sync.save());
+  useWindowEvent("visibilitychange", () => document.hidden && void sync.save());
+  return null;
+}
+
+function storeOf({ scope, sync, accountId }: Chat): DraftStore {
+  const at = ({ roomId, threadRootSeq }: DraftPlace) => savedDraft(scope, roomId, threadRootSeq);
+  return {
+    deviceId: deviceIdOf(scope),
+    places: () => [...placesOfDrafts(scope), ...placesOfBases(scope)],
+    get: (place) => ({ text: at(place).get(), replyToSeq: at(place).replyTo.get() }),
+    set(place, { text, replyToSeq }, isMerged) {
+      const saved = at(place);
+      saved.set(text);
+      saved.replyTo.set(replyToSeq);
+      tellOfKept(`${saved.key}:reply`);
+      const room = isMerged && sync.rooms.getSnapshot().rooms.find(({ id }) => id === place.roomId);
+      if (room) toast({ text: t("drafts.merged", { name: placeName(room, accountId) }) });
+    },
+    baseOf: (place) => at(place).base.get(),
+    setBase: (place, base) => at(place).base.set(base),
+  };
+}

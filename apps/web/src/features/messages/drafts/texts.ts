@@ -1,0 +1,8 @@
+import { catalogue } from "../../../text/catalogue.ts";
+import { english as shared } from "../../../text/texts.ts";
+
+export const { english, t } = catalogue({
+  ...shared,
+  "drafts.limit": "You have {limit} drafts. Further ones stay in this browser.",
+  "drafts.merged": "You changed your draft for {name} on two devices. It now has both versions.",
+});

@@ -1,0 +1,45 @@
+// A forward is a message that quotes the original, links to it, and has copies of its files.
+import { type Attachment, asQuote, LIMITS, type Message, type Room } from "@parley/client/browser";
+import { contentOf, downloadPreview, downloadStream, uploadStream } from "@parley/client/files";
+import { cutToBytes } from "@parley/protocol/cards";
+import type { Chat } from "../../../chat/chat.ts";
+import { bodyOf } from "../../../core/composer/body.ts";
+import { bytesOf } from "../../../ui/format.ts";
+import { pathOf } from "../../../ui/route.ts";
+import { t } from "./texts.ts";
+
+/** It leaves room for the beginning of the quotation, whose link leads to the rest. */
+export const COMMENT_BYTES_MAX = LIMITS.bodyBytesMax / 2;
+
+interface Forward {
+  readonly message: Message;
+  readonly author: string;
+  readonly room: Room;
+  readonly comment: string;
+}
+
+/** Resolves once the message is in the outbox. */
+export async function forward(chat: Chat, what: Forward, signal: AbortSignal): Promise<void> {
+  const { message, author, room } = what;
+  const files = [];
+  for (const file of message.attachments) files.push(await copyOf(chat, file, signal));
+  const comment = await bodyOf(chat, room, what.comment.trim());
+  signal.throwIfAborted();
+  const from = t("forward.from", { name: author.replace(/[[\]]/g, "") });
+  const path = pathOf({ ...message, thread: message.threadRootSeq });
+  const quote = asQuote(`[${from}](${path})\n\n${message.body}`);
+  const end = comment && `\n\n${comment}`;
+  const body = cutToBytes(quote, LIMITS.bodyBytesMax - bytesOf(end)) + end;
+  await chat.client.enqueue(room.id, body, files.length > 0 ? { files } : {}).stored;
+}
+
+async function copyOf({ client }: Chat, file: Attachment, signal: AbortSignal) {
+  // The browser keeps blobs outside the page's memory.
+  const parts: Blob[] = [];
+  for await (const bytes of downloadStream(client, file, { signal })) parts.push(new Blob([bytes]));
+  const preview =
+    file.previewSize > 0 ? await downloadPreview(client, file, { signal }) : undefined;
+  const clientFileId = crypto.getRandomValues(new Uint32Array(4)).join("-");
+  const copy = { clientFileId, name: file.name, preview, ...contentOf(new Blob(parts)) };
+  return await uploadStream(client, copy, { signal });
+}

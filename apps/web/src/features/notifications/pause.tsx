@@ -1,0 +1,87 @@
+// Pausing notifications, and being away. Both hold on all devices, and others see them. While a
+// server of 0.3.0 is in the cluster, a pause holds only in this browser.
+import { useIsSurelyUpgraded } from "../../releases/0.3.0.ts";
+import { serverNowMs, useChat, useOwnAccount } from "../../ui/chat-context.ts";
+import { Choice } from "../../ui/form.tsx";
+import { isDate, momentName } from "../../ui/format.ts";
+import { useRenderAfter, useStore } from "../../ui/hooks.ts";
+import { Icon } from "../../ui/icon.tsx";
+import { Menu } from "../../ui/menu.tsx";
+import { QuietButton } from "../../ui/parts.tsx";
+import { toastProblem } from "../../ui/toast.tsx";
+import { keepQuiet, type Quiet, quietEndMs, quietUntil } from "./notify-choice.ts";
+import { notificationsOf } from "./state.ts";
+import { t } from "./texts.ts";
+
+const PAUSES = [
+  ["halfHour", t("settings.quietHalfHour")],
+  ["hour", t("settings.quietHour")],
+  ["morning", t("settings.quietMorning")],
+  ["always", t("settings.quietAlways")],
+] as const;
+
+function usePause() {
+  const chat = useChat();
+  const isShared = useIsSurelyUpgraded();
+  const { pausedUntilMs = 0 } = useStore(notificationsOf(chat));
+  const nowMs = serverNowMs(chat);
+  useRenderAfter(pausedUntilMs - nowMs);
+  const untilMs = Math.max(useStore(quietUntil), pausedUntilMs > nowMs ? pausedUntilMs : 0);
+  /** Undefined resumes. */
+  const choose = (choice?: Quiet) => {
+    keepQuiet(isShared ? undefined : choice);
+    const request = { pausedUntilMs: choice ? quietEndMs(choice, serverNowMs(chat)) : 0 };
+    if (isShared) chat.client.call("setNotifications", request).catch(toastProblem);
+  };
+  const when = untilMs > 0 && isDate(untilMs) ? momentName(untilMs, nowMs) : "";
+  return { isPaused: untilMs > 0, when, choose };
+}
+
+export function AvailabilityMenu() {
+  const { client } = useChat();
+  const { choose } = usePause();
+  const away = useOwnAccount((account) => account.away);
+  const setAway = () => client.call("setAway", { away: !away }).catch(toastProblem);
+  const pauses = PAUSES.map(([choice, label]) => ({ label, onSelect: () => choose(choice) }));
+  const label = t(away ? "away.end" : "away.begin");
+  const items = [
+    ...pauses,
+    useIsSurelyUpgraded() && { label, startsGroup: true, onSelect: setAway },
+  ];
+  return (
+    <Menu icon="moon" label={t("away.menu")} items={items}>
+      <small className="menu-title">{t("settings.quiet")}</small>
+    </Menu>
+  );
+}
+
+/** So that nobody forgets either. */
+export function AvailabilityLine() {
+  const { client } = useChat();
+  const { isPaused, when, choose } = usePause();
+  const isAway = useOwnAccount(({ away }) => away);
+  if (!isPaused && !isAway) return null;
+  const comeBack = () => client.call("setAway", { away: false }).catch(toastProblem);
+  const paused = when ? t("sidebar.quietUntil", { when }) : t("sidebar.quiet");
+  return (
+    <p className="me do-not-disturb">
+      <span>
+        <Icon name={isPaused ? "moon" : "clock"} /> {isPaused ? paused : t("away.shown")}
+      </span>
+      <QuietButton label={t("sidebar.quietEnd")} onClick={isPaused ? () => choose() : comeBack} />
+    </p>
+  );
+}
+
+export function PauseChoice() {
+  const { isPaused, when, choose } = usePause();
+  const options = [["off", t("settings.quietOff")], ...PAUSES] as const;
+  return (
+    <Choice<Quiet | "on" | "off">
+      label={t("settings.quiet")}
+      value={when ? "on" : isPaused ? "always" : "off"}
+      options={when ? [["on", t("settings.quietUntil", { when })], ...options] : options}
+      onChange={(pause) => pause !== "on" && choose(pause === "off" ? undefined : pause)}
+    />
+  );
+}

@@ -1,0 +1,112 @@
+// What an account has begun to write. A save names the draft that it was made from, and changes
+// nothing if another device came first. The devices merge; see the SDK's `DraftSync`.
+import { Draft, EventFields, envelope, LIMITS } from "@parley/protocol";
+import { checkRoomId, checkSeq, ensure, isWhole, limitReached } from "../../checks.ts";
+import { erasedWithAccount, type Feature } from "../../feature.ts";
+import { erasedWithRoom, SWEPT_ROWS_MAX } from "../../life-cycle.ts";
+import { everyField, read, write } from "../../operation.ts";
+import { query } from "../../sql/database.ts";
+import { int, Table, text } from "../../sql/table.ts";
+import { membershipOf } from "../../state/access.ts";
+import { pending, since } from "../../state/catch-up.ts";
+import type { ApplyContext, Rows } from "../../state/context.ts";
+import { STATE_VERSION_0_4_0 } from "../../state-version.ts";
+import { checkBody } from "./messages.ts";
+
+/** An empty draft stays, so that a device which was away can tell "sent" from "never saved". */
+const DRAFTS = new Table("drafts", {
+  tag: 201,
+  keyLength: 3,
+  columns: {
+    accountId: int,
+    roomId: int,
+    threadRootSeq: int,
+    revision: int,
+    replyToSeq: int,
+    deviceId: text,
+    text,
+  },
+  indexes: { drafts_by_room: "(room_id, account_id, thread_root_seq)" },
+});
+type DraftRow = typeof DRAFTS.blank;
+
+const SINCE = DRAFTS.where("account_id = ? AND revision > ? ORDER BY room_id, thread_root_seq");
+const OF_MEMBER = DRAFTS.where("account_id = ? AND room_id = ? ORDER BY thread_root_seq");
+const IN_ROOM = DRAFTS.where(
+  `room_id = ? ORDER BY account_id, thread_root_seq LIMIT ${SWEPT_ROWS_MAX}`,
+);
+const PLACES = query<[roomId: number, threadRootSeq: number, revision: number, isEmpty: number]>(
+  "SELECT room_id, thread_root_seq, revision, text = '' FROM drafts WHERE account_id = ?",
+);
+const DEVICE_ID = /^[\w-]{0,64}$/;
+
+const saveDraft = write("saveDraft", {
+  since: STATE_VERSION_0_4_0,
+  costUs: 2_000,
+  isRateLimited: true,
+  check(command) {
+    checkRoomId(command);
+    checkSeq(command.threadRootSeq, 0);
+    checkSeq(command.replyToSeq, 0);
+    if (command.text !== "") checkBody(command.text);
+    ensure(DEVICE_ID.test(command.deviceId), "A device's id has up to 64 letters and digits.");
+    ensure(isWhole(command.baseRevision), "The base revision is out of range.");
+  },
+  retryKey: everyField,
+  apply(context, account, { roomId, threadRootSeq, text, replyToSeq, deviceId, baseRevision }) {
+    const { db, revision } = context;
+    membershipOf(context, roomId, account);
+    const place = { accountId: account.id, roomId, threadRootSeq };
+    const before = db.get(DRAFTS.byKey, account.id, roomId, threadRootSeq);
+    if ((before?.revision ?? 0) !== baseRevision) return { saved: false };
+    if (before === undefined) makeSpace(context, account.id);
+    const row = { ...place, revision, replyToSeq, deviceId, text };
+    db.put(DRAFTS, row);
+    context.toAccount(account.id, draftEvent(row));
+    return { saved: true };
+  },
+});
+
+const listDrafts = read("listDrafts", {
+  answer: (rows, { id }) => ({ drafts: savedSince(rows, id, 0).map(draftView) }),
+});
+
+/** Those of a deleted room wait for the sweeper. */
+function savedSince(rows: Rows, accountId: number, revision: number): DraftRow[] {
+  const isInReach = ({ roomId }: DraftRow) => rows.room(roomId)?.deleted === false;
+  return rows.db.all(SINCE, accountId, revision).filter(isInReach);
+}
+
+/** The oldest empty draft gives way. */
+function makeSpace({ db }: ApplyContext, accountId: number): void {
+  const { draftsPerAccountMax: max } = LIMITS;
+  const places = db.all(PLACES, accountId);
+  if (places.length < max) return;
+  const [oldest] = places.filter(([, , , isEmpty]) => isEmpty).sort((x, y) => x[2] - y[2]);
+  if (oldest === undefined) {
+    throw limitReached(`You can save at most ${max} drafts. Discard one first.`, "drafts", max);
+  }
+  db.delete(DRAFTS, db.all(DRAFTS.byKey, accountId, oldest[0], oldest[1]));
+}
+
+function draftView({ accountId: _, ...draft }: DraftRow): Draft {
+  return draft;
+}
+
+function draftEvent(row: DraftRow): Uint8Array {
+  return envelope(row.revision, EventFields.draft, Draft.encode(draftView(row)).finish());
+}
+
+export const DRAFTS_FEATURE: Feature = {
+  operations: [saveDraft, listDrafts],
+  tables: [
+    erasedWithAccount(DRAFTS),
+    erasedWithRoom(DRAFTS, { find: ({ db }, roomId) => db.all(IN_ROOM, roomId) }),
+  ],
+  onMemberLeft: ({ db }, { accountId, roomId }) =>
+    db.delete(DRAFTS, db.all(OF_MEMBER, accountId, roomId)),
+  catchUp({ rows, account, after }) {
+    const saved = savedSince(rows, account.id, after);
+    return since(after, ...saved.map((row) => pending(row.revision, () => draftEvent(row))));
+  },
+};

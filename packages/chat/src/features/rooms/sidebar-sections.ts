@@ -1,0 +1,53 @@
+// The sections that an account adds to its sidebar.
+import { LIMITS, type SaveSectionRequest, type SidebarSection } from "@parley/protocol";
+import { ensure, invalid, isId, isWhole, limitReached } from "../../checks.ts";
+import { checkLine, type Line, validateShown } from "../../text.ts";
+
+const NAME: Line = {
+  what: "The section's name",
+  subject: "name",
+  bytesMax: LIMITS.sectionNameBytesMax,
+};
+const { sectionsPerAccountMax: SECTIONS_MAX, roomsPerSectionMax: ROOMS_MAX } = LIMITS;
+const FULL = `A section holds at most ${ROOMS_MAX} rooms.`;
+
+export function cleanSection(change: SaveSectionRequest): SaveSectionRequest {
+  const { name } = change;
+  return name === undefined ? change : { ...change, name: validateShown(NAME, name, 1) };
+}
+
+export function checkSection(change: SaveSectionRequest): void {
+  const { sectionId, name, addRoomIds, removeRoomIds } = change;
+  ensure(isWhole(sectionId), "The section's id is out of range.");
+  if (sectionId === 0 || name !== undefined) checkLine(NAME, name ?? "");
+  for (const ids of [addRoomIds, removeRoomIds]) {
+    ensure(ids.length <= ROOMS_MAX, FULL);
+    ensure(ids.every(isId), "A room's id is out of range.");
+  }
+}
+
+/** It also drops the rooms that the account has left, so that leaving need not visit this list. */
+export function withSection(
+  sections: readonly SidebarSection[],
+  id: number,
+  change: SaveSectionRequest,
+  isMember: (roomId: number) => boolean,
+): SidebarSection[] {
+  const isNew = change.sectionId === 0;
+  if (isNew && sections.length >= SECTIONS_MAX) {
+    throw limitReached(`You can have at most ${SECTIONS_MAX} sections.`, "sections", SECTIONS_MAX);
+  }
+  const all = isNew ? [...sections, { id, name: "", folded: false, roomIds: [] }] : sections;
+  const before = all.find((one) => one.id === id);
+  if (before === undefined) throw invalid("That section no longer exists.", "sections");
+  const { name = before.name, folded = before.folded, position = all.indexOf(before) } = change;
+  const [added, removed] = [new Set(change.addRoomIds), new Set(change.removeRoomIds)];
+  const without = (ids: Iterable<number>, gone: ReadonlySet<number>) =>
+    [...ids].filter((roomId) => !gone.has(roomId) && isMember(roomId));
+  const roomIds = without(new Set([...before.roomIds, ...added]), removed);
+  if (roomIds.length > ROOMS_MAX) throw limitReached(FULL, "sections", ROOMS_MAX);
+  return all
+    .filter((one) => one !== before)
+    .map((one) => ({ ...one, roomIds: without(one.roomIds, added) }))
+    .toSpliced(position, 0, { id, name, folded, roomIds });
+}

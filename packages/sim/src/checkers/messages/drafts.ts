@@ -1,0 +1,56 @@
+// Drafts, modelled from the log. A save counts only if it was made from the stored draft, so that
+// no device overwrites words that it has not seen. Each list must match the model at its revision.
+import type { AppliedBatch, CommittedEntry } from "@parley/chat";
+import type { Coverage } from "../../coverage.ts";
+import type { Answer, Checker, Report } from "../../observer.ts";
+import { FirstApplied } from "../shared/first-applied.ts";
+import { Timelines } from "../shared/timelines.ts";
+
+const PROPERTY = "drafts";
+
+export class Drafts implements Checker {
+  readonly property = PROPERTY;
+  readonly #report: Report;
+  readonly #coverage: Coverage;
+  readonly #first = new FirstApplied();
+  /** By "account room thread". */
+  readonly #drafts = new Timelines<{ text: string; revision: number } | undefined>();
+
+  constructor(report: Report, coverage: Coverage) {
+    this.#report = report;
+    this.#coverage = coverage;
+  }
+
+  onApplied(_nodeId: number, batch: AppliedBatch, entries: readonly CommittedEntry[]): void {
+    for (const { command, applied } of this.#first.of(batch, entries)) {
+      const { index, changes, outcome } = applied;
+      const end = (keys: string[]) => keys.map((key) => this.#drafts.set(key, index, undefined));
+      for (const change of changes) {
+        if (change.kind === "member-removed") {
+          end(this.#drafts.keysFrom(`${change.accountId} ${change.roomId} `));
+        } else if (change.kind === "room" && change.deleted) {
+          end(this.#drafts.keysFrom("").filter((key) => key.includes(` ${change.roomId} `)));
+        }
+      }
+      if (command.op?.$case !== "saveDraft" || outcome.kind !== "ok") continue;
+      const { roomId, threadRootSeq, text, baseRevision } = command.op.value;
+      const key = `${command.accountId} ${roomId} ${threadRootSeq}`;
+      const isCurrent = baseRevision === (this.#drafts.at(key, index)?.revision ?? 0);
+      if (isCurrent) this.#drafts.set(key, index, { text, revision: index });
+      this.#coverage.add(isCurrent ? "drafts-saved" : "drafts-in-conflict");
+    }
+  }
+
+  onAnswer(client: string, accountId: number, { name, response }: Answer): void {
+    if (name !== "listDrafts") return;
+    const told = new Map(
+      response.drafts.map((one) => [`${accountId} ${one.roomId} ${one.threadRootSeq}`, one.text]),
+    );
+    for (const key of new Set([...this.#drafts.keysFrom(`${accountId} `), ...told.keys()])) {
+      const due = this.#drafts.at(key, response.revision)?.text;
+      if (told.get(key) === due) continue;
+      const detail = `${client} reads "${told.get(key)}" as the draft ${key}, which is "${due}"`;
+      this.#report({ property: PROPERTY, detail });
+    }
+  }
+}
