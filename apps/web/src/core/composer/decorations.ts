@@ -2,7 +2,7 @@
 import { LIMITS } from "@parley/client/browser";
 import { type Format, formatsIn, MENTION_SIGN } from "@parley/protocol/text";
 import type { Node } from "prosemirror-model";
-import type { EditorState } from "prosemirror-state";
+import { type EditorState, Plugin } from "prosemirror-state";
 import { Decoration, DecorationSet } from "prosemirror-view";
 
 /** What `@ann` or `#lobby` is shown as; undefined if it names nothing. */
@@ -20,7 +20,37 @@ const DECORATED_MAX = 300;
 /** A move of the cursor need not parse the text again. */
 const known = new WeakMap<Node, readonly Format[]>();
 
-export function decorationsOf({ doc, selection }: EditorState, chips: Chips): DecorationSet {
+/** In a longer text, a key only moves the decorations. They are worked out anew in a pause. */
+const AT_ONCE_MAX = 1_000;
+const PAUSE_MS = 150;
+
+export function decorating(chips: Chips): Plugin {
+  const plugin: Plugin<{ set: DecorationSet; isMoved: boolean }> = new Plugin({
+    state: {
+      init: (_, state) => ({ set: decorationsOf(state, chips), isMoved: false }),
+      apply({ before, doc, mapping }, { set }, _, state) {
+        const { size } = doc.content;
+        const isMoved = size > AT_ONCE_MAX && Math.abs(size - before.content.size) === 1;
+        return { set: isMoved ? set.map(mapping, doc) : decorationsOf(state, chips), isMoved };
+      },
+    },
+    props: { decorations: (state) => plugin.getState(state)?.set },
+    view() {
+      let timer: ReturnType<typeof setTimeout> | undefined;
+      return {
+        update(view) {
+          clearTimeout(timer);
+          if (!plugin.getState(view.state)?.isMoved) return;
+          timer = setTimeout(() => view.dispatch(view.state.tr), PAUSE_MS);
+        },
+        destroy: () => clearTimeout(timer),
+      };
+    },
+  });
+  return plugin;
+}
+
+function decorationsOf({ doc, selection }: EditorState, chips: Chips): DecorationSet {
   const text = doc.textContent;
   if (text.length > LIMITS.bodyBytesMax) return DecorationSet.empty;
   const formats = known.get(doc) ?? formatsIn(text).slice(0, DECORATED_MAX);

@@ -5,7 +5,7 @@ import { Schema } from "prosemirror-model";
 import { EditorState, TextSelection, type Transaction } from "prosemirror-state";
 import { EditorView } from "prosemirror-view";
 import { isPressed } from "../../ui/keyboard.ts";
-import { type Chips, decorationsOf } from "./decorations.ts";
+import { type Chips, decorating } from "./decorations.ts";
 import type { Field } from "./field.ts";
 
 /** So a position in the document is an index into the text. */
@@ -32,8 +32,11 @@ export function createEditor(mount: HTMLElement, text: string, options: EditorOp
   const view: EditorView = new EditorView(
     { mount },
     {
-      state: EditorState.create({ doc, selection, plugins: [history()] }),
-      decorations: (state) => decorationsOf(state, options.chips),
+      state: EditorState.create({
+        doc,
+        selection,
+        plugins: [history(), decorating(options.chips)],
+      }),
       dispatchTransaction(change) {
         const isTyped = change.docChanged && change.getMeta("addToHistory") !== false;
         // A field that is not editable would lose the focus, so the change is taken back instead.
@@ -43,7 +46,7 @@ export function createEditor(mount: HTMLElement, text: string, options: EditorOp
         mount.dispatchEvent(new Event("input", { bubbles: true }));
       },
       handleKeyDown: onKey,
-      handleTextInput: (_, from, to, typed) => type(view, typed, from, to),
+      handleTextInput: (_, from, to, typed) => type(view, typed, [from, to]),
       handlePaste(_, { clipboardData }) {
         const pasted = clipboardData?.getData("text/plain") ?? "";
         return announce(mount, "insertFromPaste") ? type(view, pasted) : true;
@@ -100,7 +103,9 @@ function selectionOf(view: EditorView): [anchor: number, head: number] {
   const { anchorNode, anchorOffset = 0, focusNode, focusOffset = 0 } = getSelection() ?? {};
   const { anchor, head } = view.state.selection;
   if (!anchorNode || !focusNode || !holdsSelection(view)) return [anchor, head];
-  return [view.posAtDOM(anchorNode, anchorOffset), view.posAtDOM(focusNode, focusOffset)];
+  const start = view.posAtDOM(anchorNode, anchorOffset);
+  const isCursor = anchorNode === focusNode && anchorOffset === focusOffset;
+  return [start, isCursor ? start : view.posAtDOM(focusNode, focusOffset)];
 }
 
 function holdsSelection({ dom }: EditorView): boolean {
@@ -113,9 +118,8 @@ function selecting(change: Transaction, anchor: number, head: number): Transacti
   return change.setSelection(TextSelection.create(change.doc, within(anchor), within(head)));
 }
 
-function type(view: EditorView, text: string, ...[from, to]: number[]): true {
-  const range = selectionOf(view);
-  const [start = Math.min(...range), end = Math.max(...range)] = [from, to];
+function type(view: EditorView, text: string, range = selectionOf(view)): true {
+  const [start, end] = [Math.min(...range), Math.max(...range)];
   const clean = text.replace(/\r\n?/g, "\n");
   const change = view.state.tr.insertText(clean, start, end);
   view.dispatch(selecting(change, start + clean.length, start + clean.length).scrollIntoView());
