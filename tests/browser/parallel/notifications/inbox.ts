@@ -317,6 +317,26 @@ describe.skipIf(CHROMIUM === undefined)("the inbox", { timeout: 300_000, concurr
     },
   );
 
+  test("what opening has read can be marked as unread again", SLOW, async () => {
+    const { own, other, roomId, close } = await pair("agata", "aghast", "again");
+    await own.send(roomId, "Lunch?");
+    await other.send(roomId, "Soup", { threadRootSeq: 1 });
+    await inTurns(
+      Array.from({ length: 40 }, (_, n) => `chatter ${n}\n.\n.`),
+      (text) => other.send(roomId, text),
+    );
+    await other.send(roomId, "@agata look");
+    const agata = await stage.browserOf(own, { path: "/inbox" });
+    const { page } = agata;
+    for (const words of ["Soup", "look"]) {
+      await unread(page, words).click();
+      await read(page, words).press("u");
+      await unread(page, words).waitFor();
+    }
+    await entry(page).getByText("2 unread").waitFor();
+    await Promise.all([stage.dismiss(agata), close()]);
+  });
+
   test("Later lists drafts, and one that is discarded comes back", SLOW, async ({ expect }) => {
     const agathe = await stage.member("agathe", { room: "agora" });
     const { page } = agathe;
