@@ -1,9 +1,7 @@
 // The rows of a page of settings. A switch or a choice applies at once. A text says that it is not
 // saved yet from its first change, and offers Save and Discard.
 import { type ComponentProps, type PropsWithChildren, useId } from "react";
-import { t } from "../text/texts.ts";
 import { Form } from "./form.tsx";
-import { PrimaryButton } from "./parts.tsx";
 import { Unsaved, useTyped } from "./typed.tsx";
 
 export function SettingGroup({ title, children }: PropsWithChildren<{ readonly title: string }>) {
@@ -57,7 +55,6 @@ export function TextSetting({ label, hint, saved, onSave, ...input }: TextSettin
           {...input}
           {...typed.field}
         />
-        {typed.isUnsaved && <PrimaryButton type="submit" label={t("app.save")} />}
         <Unsaved texts={[typed]} />
       </SettingRow>
     </Form>

@@ -6,7 +6,7 @@ import { Store } from "../chat/store.ts";
 import { t } from "../text/texts.ts";
 import { useChat } from "./chat-context.ts";
 import { useWindowEvent } from "./hooks.ts";
-import { QuietButton } from "./parts.tsx";
+import { PrimaryButton, QuietButton } from "./parts.tsx";
 
 class TypedTexts extends Store {
   readonly byKey = new Map<string, string>();
@@ -38,7 +38,7 @@ export function useTyped(key: string, saved: string) {
   };
 }
 
-/** Tells that a form shows more than is saved, and offers to go back. */
+/** Tells that a form shows more than is saved, and offers to save it or to go back. */
 export function Unsaved({ texts }: { readonly texts: readonly Typed[] }) {
   if (!texts.some(({ isUnsaved }) => isUnsaved)) return null;
   const discard = ({ currentTarget }: MouseEvent<HTMLButtonElement>) => {
@@ -47,7 +47,8 @@ export function Unsaved({ texts }: { readonly texts: readonly Typed[] }) {
   };
   return (
     <p className="unsaved">
-      {t("app.unsaved")} <QuietButton label={t("app.discard")} onClick={discard} />
+      <span>{t("app.unsaved")}</span> <PrimaryButton type="submit" label={t("app.save")} />
+      <QuietButton label={t("app.discard")} onClick={discard} />
     </p>
   );
 }

@@ -234,5 +234,7 @@ function textOf(node: Syntax): string {
   if (typeof node === "string") return node;
   const text = node.children.map(textOf).join("");
   if (node.kind === "li" && node.value !== undefined) return `${node.value}. ${text}`;
+  // Or it would pass for the author's own words.
+  if (node.kind === "blockquote" && text.trim() !== "") return `“${text.trim()}” `;
   return ["p", "pre", "th", "td"].includes(node.kind) ? `${text} ` : text;
 }

@@ -41,7 +41,7 @@ describe.skipIf(CHROMIUM === undefined)("bots", { timeout: 300_000, concurrent: 
       text: { type: "plain_text", text: "Resolve" },
     };
     expect(await post(url, { blocks: [{ type: "actions", elements: [resolve] }] })).toBe("200 ok");
-    await page.getByText("A webhook can only post.").waitFor();
+    await page.getByText("A webhook can only post").waitFor();
     expect(await page.locator(".bot-card button").isDisabled()).toBe(true);
     await confirming(page, () => page.getByRole("button", { name: "Delete" }).click());
     await page.getByText("Webhook was deleted.").waitFor();

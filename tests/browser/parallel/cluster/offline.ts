@@ -63,8 +63,10 @@ describe.skipIf(CHROMIUM === undefined)("without a network", SLOW, () => {
     const person = await stage.member("retrier", { room: "second thoughts" });
     const { page } = person;
     await choose(page, await diagram(page, "once.png"));
-    // The first download fails at its last step.
     await page.getByRole("listitem").locator("img").waitFor();
+    // A message that waits for its upload would draw the picture once more.
+    await page.locator(".send-later:enabled").waitFor();
+    // The first download fails at its last step.
     await page.evaluate(() => {
       const { createObjectURL } = URL;
       URL.createObjectURL = () => {

@@ -12,27 +12,27 @@ describe.skipIf(CHROMIUM === undefined)(
   "file cards",
   { timeout: 300_000, concurrent: true },
   () => {
-    test("cards are even, show their kind, and download at a click on the name", {
+    test("cards are even, show their kind, and download at a click unless they open", {
       tags: "slow",
     }, async ({ expect }) => {
       const person = await stage.member("archivist", { room: "cabinet" });
       const { page } = person;
       await choose(
         page,
-        ...["a.pdf", "Quarterly budget forecast of all teams.mp4", "x.log"].map(file),
+        ...["a.pdf", "Quarterly budget forecast of all teams.mp4", "x.zip"].map(file),
       );
       await sendFiles(page);
-      await page.getByRole("button", { name: "Save x.log" }).waitFor();
+      await page.getByRole("button", { name: "Save x.zip" }).waitFor();
       const cards = await page
         .locator(".files .file")
         .evaluateAll((all) =>
           all.map((card) => [card.clientWidth, card.querySelector("svg")?.dataset.icon]),
         );
       const width = cards[0]?.[0];
-      expect(cards).toEqual(["pdf", "video", "text"].map((kind) => [width, kind]));
+      expect(cards).toEqual(["pdf", "video", "archive"].map((kind) => [width, kind]));
       const coming = page.waitForEvent("download");
-      await page.locator(".file bdi", { hasText: "a.pdf" }).click({ force: true });
-      expect((await buffer(await (await coming).createReadStream())).toString()).toBe("a.pdf");
+      await page.locator(".file bdi", { hasText: "x.zip" }).click({ force: true });
+      expect((await buffer(await (await coming).createReadStream())).toString()).toBe("x.zip");
       expect(person.complaints).toEqual([]);
       await stage.dismiss(person);
     });

@@ -235,7 +235,7 @@ describe.skipIf(CHROMIUM === undefined)("reading", { timeout: 300_000, concurren
     await ned.page.getByRole("navigation").getByRole("link", { name: "zebra" }).click();
     // Another device: another browser, at another node.
     const other = await stage.returns("ned", { node: 3 });
-    const rooms = (page: Page) => page.locator(".sidebar section").first().locator(".name");
+    const rooms = (page: Page) => page.locator(".sidebar section .name");
     const first = (page: Page, name: string) =>
       until(async () => (await rooms(page).first().textContent()) === name, `${name} first`);
     await first(other.page, "abacus");

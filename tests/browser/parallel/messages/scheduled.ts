@@ -108,7 +108,7 @@ describe.skipIf(CHROMIUM === undefined)("for later", { timeout: 300_000, concurr
     "a scheduled message is edited, and words that come too late stay",
     SLOW,
     async ({ expect }) => {
-      const client = await sdkPerson(stage.cluster, "lasse");
+      const client = await sdkPerson(stage.cluster, "lassi");
       const roomId = await stage.enter(client, "lighthouse");
       await client.call("scheduleMessage", {
         roomId,

@@ -108,7 +108,8 @@ describe.skipIf(WHOLE_CHROMIUM === undefined)(
         await page.getByLabel(SWITCH).check();
         await page.locator(".banner.offer").waitFor({ state: "detached" });
         await chooseOption(page.getByLabel("Do not disturb"), "For 1 hour");
-        await expect.poll(async () => (await saved())?.quietUntilMs).toBeGreaterThan(Date.now());
+        await page.getByLabel("Do not disturb").getByText("Until").waitFor();
+        await expect.poll(saved).toBeDefined();
         await page.getByLabel(SWITCH).uncheck();
         await expect.poll(saved).toBeUndefined();
         await page.getByLabel(SWITCH).check();

@@ -177,6 +177,8 @@ describe.skipIf(CHROMIUM === undefined)(
 
       // The list is one tab stop.
       await keyboard.press("ArrowDown");
+      await hasFocus(page, ".fold", "Direct messages");
+      await keyboard.press("ArrowDown");
       await hasFocus(page, ".fold", "Rooms");
       await keyboard.press("ArrowDown");
       await keyboard.press("ArrowRight");

@@ -138,8 +138,8 @@ async function tidy(desk: Desk) {
   const tom = page.locator(".sidebar a.room", { hasText: "Tom Okafor" });
   await use(button(/^Show \d+ quiet rooms/));
   await tom.waitFor();
-  await press("End");
-  await reach(tom, "ArrowUp");
+  await press("Home");
+  await reach(tom, "ArrowDown");
   await press("ArrowRight");
   await choose("Close conversation");
   await tom.waitFor({ state: "detached" });

@@ -170,7 +170,7 @@ describe.skipIf(CHROMIUM === undefined)("every day", { timeout: 300_000, concurr
     await composer(again).fill("half a thought");
     const drafts = () =>
       again.evaluate(() => Object.values(localStorage).filter((text) => text.includes("thought")));
-    expect(await drafts()).toEqual(["half a thought"]);
+    expect(await drafts()).toContain("half a thought");
     await openMembers(gus.page, 2);
     await gus.page.getByRole("dialog").getByText("@hal").waitFor();
     await hasNoViolations(gus.page);

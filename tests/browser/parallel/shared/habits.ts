@@ -75,7 +75,7 @@ describe.skipIf(CHROMIUM === undefined)("habits", { timeout: 300_000, concurrent
       .poll(async () => (await client.call("getSidebar")).sidebar?.own?.sections)
       .toMatchObject([{ name: "Forge", folded: true, roomIds: { length: 3 } }]);
     await button(page, "Browse rooms").click();
-    await page.getByRole("dialog").getByText("general").waitFor();
+    await page.getByRole("dialog").getByRole("heading", { name: "Browse" }).waitFor();
     await Promise.all([stage.dismiss(person), client.close()]);
   });
 
@@ -89,12 +89,12 @@ describe.skipIf(CHROMIUM === undefined)("habits", { timeout: 300_000, concurrent
     const person = await stage.browserOf(resting);
     const { page } = person;
     const header = other.page.locator(".room-title");
-    await button(page, "Do not disturb, or away").click();
+    await button(page, "Availability").click();
     await hasNoViolations(page);
     await item(page, "For 30 minutes").click();
     await header.getByText(/^Notifications paused until/).waitFor();
     await button(page, "Turn off").click();
-    await button(page, "Do not disturb, or away").click();
+    await button(page, "Availability").click();
     await item(page, "Set yourself as away").click();
     await header.getByText("Away").waitFor();
     await button(page, "Turn off").click();

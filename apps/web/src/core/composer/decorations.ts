@@ -12,6 +12,7 @@ const NAME = new RegExp(
   String.raw`(?:${MENTION_SIGN.source}|(?<![^\s(])#)[\p{L}\p{M}\p{N}._-]{0,63}[\p{L}\p{M}\p{N}]`,
   "gu",
 );
+const BULLET = /^ {0,24}[-*](?= (?!\[[ xX]\]))/gm;
 /** A name in one of these is only text. */
 const NOT_PROSE = ["a", "code", "pre", "blockquote"];
 /** Drawing more would slow every key down. */
@@ -65,11 +66,13 @@ function decorationsOf({ doc, selection }: EditorState, chips: Chips): Decoratio
     add(from, innerFrom, marks);
     add(innerTo, to, marks);
   }
+  const isProse = (at: number) =>
+    !formats.some(({ kind, from, to }) => NOT_PROSE.includes(kind) && from <= at && at < to);
+  for (const { index, 0: start } of [...text.matchAll(BULLET)].slice(0, DECORATED_MAX)) {
+    if (isProse(index)) add(index + start.length - 1, index + start.length, { class: "bullet" });
+  }
   for (const { index, 0: word } of [...text.matchAll(NAME)].slice(0, DECORATED_MAX)) {
-    const isProse = !formats.some(
-      (one) => NOT_PROSE.includes(one.kind) && one.from <= index && index < one.to,
-    );
-    const name = isProse ? chips(word) : undefined;
+    const name = isProse(index) ? chips(word) : undefined;
     const end = index + word.length;
     if (name === undefined) continue;
     const isAsTyped = name === word || isTouched(index, end);

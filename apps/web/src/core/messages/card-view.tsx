@@ -37,14 +37,17 @@ function each<Item>(items: readonly Item[], draw: (item: Item) => ReactNode): Re
 }
 
 export function CardView({ card, botId, ...place }: Place & { card: Card; botId?: number }) {
-  const isDeaf = isRoomWebhook(useAccount(botId ?? 0));
+  const bot = useAccount(botId ?? 0);
+  const isWebhook = isRoomWebhook(bot);
   return each(card.sections, ({ framed, colour, parts }) => (
     <div
       className={framed ? "bot-card framed" : "bot-card"}
       style={{ borderInlineStartColor: colour }}
     >
-      {each(parts, (part) => partOf(isDeaf ? withoutActions(part) : part, place))}
-      {isDeaf && parts.some(({ buttons }) => buttons.some(({ url }) => url === "")) && (
+      {each(parts, (part) =>
+        partOf(isWebhook || bot?.deleted ? withoutActions(part) : part, place),
+      )}
+      {isWebhook && parts.some(({ buttons }) => buttons.some(({ url }) => url === "")) && (
         <p className="note">{t("card.noAnswer")}</p>
       )}
     </div>
@@ -151,7 +154,8 @@ function ButtonView({ button, place }: { readonly button: CardButton; readonly p
     await client.call("click", { ...place, action: chosen.action }).catch(toastProblem);
     setIsBusy(false);
   };
-  const className = BUTTON_CLASSES[button.style];
+  const className =
+    action === "" && choices.length === 0 ? undefined : BUTTON_CLASSES[button.style];
   if (url !== "") return <Link url={url}>{label}</Link>;
   const isMenu = choices.length > 0;
   const acts = isMenu ? menu.button : { disabled: action === "", onClick: () => click(button) };

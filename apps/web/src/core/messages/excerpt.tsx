@@ -2,7 +2,7 @@
 import type { Message } from "@parley/client/browser";
 import type { PropsWithChildren } from "react";
 import { serverNowMs, useBlocked, useChat } from "../../ui/chat-context.ts";
-import { clockTime, dayName, isDirect, roomName } from "../../ui/format.ts";
+import { clockTime, dayName, peerOf, placeName } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { Summary } from "../../ui/markdown/summary.tsx";
 import { showFromPanel } from "../../ui/open-panel.ts";
@@ -20,14 +20,18 @@ export function Excerpt({ message, children }: PropsWithChildren<{ readonly mess
   const own = useStore(chat.sync.rooms).rooms.find(({ id }) => id === roomId);
   const other = useOtherRoom(own ? 0 : roomId);
   const room = own ?? other;
-  const where = room
-    ? `${room.group ? "" : isDirect(room) ? "@" : "#"}${roomName(room, chat.accountId)}`
-    : t("search.elsewhere");
+  const place = room ? placeName(room, chat.accountId) : t("search.elsewhere");
+  const peer = room && peerOf(room);
+  const where =
+    peer === undefined ? place : peer.id === authorId ? t("excerpt.direct") : `@${place}`;
   return (
     <span className="excerpt">
       <Avatar id={authorId} name={author} />
       <small>
-        <bdi>{where}</bdi> · {dayName(sentAtMs, serverNowMs(chat))}, {clockTime(sentAtMs)}
+        <bdi>{where}</bdi>{" "}
+        <span>
+          {dayName(sentAtMs, serverNowMs(chat))}, {clockTime(sentAtMs)}
+        </span>
       </small>
       <span>
         <bdi className="author">{author}</bdi> <bdi>{text}</bdi>

@@ -75,9 +75,8 @@ export function Jumps(props: JumpsProps) {
 
 /** A time in the day whose heading has left the screen, when the row `top` is the first on it. */
 function dayAbove(rows: readonly Row[], top: number): number | undefined {
-  // Headings stand at most a few rows from a message.
-  const near = rows.slice(Math.max(0, top - 2), top + 1);
-  // At a room's start, the first heading has no message above it.
-  const below = top === 0 ? [] : rows.slice(top, top + 3);
-  return [...near.toReversed(), ...below].find((row) => row.kind === "message")?.message.sentAtMs;
+  // The list's padding may still show the row before it.
+  const near = rows.slice(Math.max(0, top - 1), top + 2);
+  if (top === 0 || near.some(({ kind }) => kind === "day")) return undefined;
+  return near.find((row) => row.kind === "message")?.message.sentAtMs;
 }

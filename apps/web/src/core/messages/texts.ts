@@ -3,7 +3,8 @@ import { english as shared } from "../../text/texts.ts";
 
 export const { english, t } = catalogue({
   ...shared,
-  "card.noAnswer": "Greyed-out buttons need an app. A webhook can only post.",
+  "card.noAnswer": "A webhook can only post, so its buttons do nothing.",
+  "excerpt.direct": "Direct message",
   "list.room": "Messages in {room}",
   "list.thread": "Messages in thread",
   "list.start": "This is the start of #{name}",

@@ -90,8 +90,10 @@ export function RoomHeader({
 function Title({ room }: Pick<RoomPartProps, "room">) {
   const chat = useChat();
   const peer = usePresent(peerOf(room));
-  const status = useStatus(peer);
   const pause = usePauseText(peer);
+  const said = useStatus(peer);
+  // Before writing, the pause matters more.
+  const status = pause ? undefined : said;
   const isOther = peer !== undefined && peer.id !== chat.accountId;
   const presence = isOther ? pause || presenceText(peer, serverNowMs(chat)) : "";
   return (

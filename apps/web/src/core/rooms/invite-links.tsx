@@ -59,8 +59,9 @@ export function InviteLinks({ room: { id: roomId, visibility }, run }: RoomPartP
       {hasRoles && (
         <Choice label={t("links.role")} value={role} options={ROLES} onChange={setChosen} />
       )}
-      <small>{t("links.memberGrant")}</small>
-      {hasRoles && <small>{t("links.guestGrant")}</small>}
+      <p className={role === "member" ? "notice" : undefined}>
+        {t(role === "member" ? "links.memberGrant" : "links.guestGrant")}
+      </p>
       <Choice label={t("links.duration")} value={ttlMs} options={DURATIONS} onChange={setTtlMs} />
       <PrimaryButton label={t("links.make")} onClick={() => run(create, t("links.made"))} />
       {link !== "" && (

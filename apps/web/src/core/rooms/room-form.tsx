@@ -97,7 +97,6 @@ function SettingsForm({ room, run }: RoomPartProps) {
   return (
     <Form onSubmit={submit}>
       <RoomFields room={room} texts={texts} />
-      <PrimaryButton type="submit" label={t("app.save")} />
       <Unsaved texts={texts} />
     </Form>
   );

@@ -125,7 +125,7 @@ export const { english, t } = catalogue({
   "members.makePublic": "Make public",
   "members.deleteText": "All its messages will be deleted for everyone.",
 
-  "panel.title": "About {room}",
+  "panel.title": "About #{room}",
   "panel.members": "Members",
   "panel.settings": "Settings",
   "panel.noTopic": "No topic yet",

@@ -1,8 +1,9 @@
 // There may be thousands of these, so their props are minimal and stable.
 import { type Account, addressedIn, type Room } from "@parley/client/browser";
 import { type KeyboardEvent, type MouseEvent, memo } from "react";
+import { isolated } from "../../text/catalogue.ts";
 import { useChat, usePresent } from "../../ui/chat-context.ts";
-import { isUnread, mentionsOf, peerOf, roomName, waitingIn } from "../../ui/format.ts";
+import { isUnread, mentionsOf, peerOf, personName, roomName, waitingIn } from "../../ui/format.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useLongPress } from "../../ui/long-press.ts";
@@ -13,6 +14,11 @@ import { RoomMark } from "../rooms/room-mark.tsx";
 import { t } from "./texts.ts";
 
 const LastWords = lazyPart(async () => (await import("./last-words.tsx")).LastWords);
+
+/** A longer one would show only its first person. */
+const GROUP_NAME_MAX = 26;
+const firstNames = (people: readonly Account[]) =>
+  people.map((one) => isolated(personName(one).split(" ")[0] ?? "")).join(", ");
 
 export interface RoomLinkProps {
   readonly room: Room;
@@ -55,7 +61,7 @@ export const RoomLink = memo(function RoomLink(props: RoomLinkProps) {
           <PeerName peer={peer} name={name} />
         ) : (
           <bdi className="name" title={room.group && name}>
-            {name}
+            {room.group && name.length > GROUP_NAME_MAX ? firstNames(room.group.others) : name}
           </bdi>
         )}
         {room.muted && (

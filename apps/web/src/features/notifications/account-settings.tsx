@@ -96,7 +96,6 @@ function Keywords({ settings, change }: PartProps) {
           aria-invalid={problem !== ""}
           {...typed.field}
         />
-        <Button type="submit" label={t("app.save")} />
         <Unsaved texts={[typed]} />
       </Form>
       <small id={hintId}>{t("keywords.hint")}</small>

@@ -42,7 +42,7 @@ export const { english, t } = catalogue({
   "keywords.long": "A keyword is too long. Separate them with commas.",
   "keywords.many": "You can have up to {count} keywords.",
 
-  "away.menu": "Do not disturb, or away",
+  "away.menu": "Availability",
   "away.begin": "Set yourself as away",
   "away.end": "Set yourself as active",
   "away.shown": "Others see you as away",
@@ -61,7 +61,7 @@ export const { english, t } = catalogue({
   "notify.offer": "Get notified about mentions and direct messages?",
   "notify.allow": "Turn on notifications",
   "notify.decline": "No thanks",
-  "notify.needed": "Your browser needs permission.",
+  "notify.needed": "To reach you in other windows, it needs permission.",
   "notify.showText": "Show message text in notifications",
 
   "push.offer": "Get notified about mentions and direct messages, even when Parley is closed?",

@@ -35,7 +35,7 @@ function sentenceOf({ action, actor, account, room, roomId }: AuditEntry): strin
 function eventCell(entry: AuditEntry) {
   return (
     <>
-      {sentenceOf(entry)}
+      <span title={entry.action}>{sentenceOf(entry)}</span>
       <small>{[shortMoment(entry.atMs), shown(entry.detail)].filter(Boolean).join(" · ")}</small>
     </>
   );
@@ -66,7 +66,6 @@ export function Audit({ run }: ScreenProps) {
         keyOf={({ id }) => id}
         columns={[
           { title: t("audit.event"), cell: eventCell },
-          { title: t("audit.action"), cell: ({ action }) => <code>{action}</code>, isMinor: true },
           { title: t("audit.where"), cell: ({ remote }) => remote, isMinor: true },
         ]}
       />

@@ -57,17 +57,18 @@ function Figures({ people, guests, deactivated, servers, serversUp: up, backup, 
         ? t("overview.noLimit")
         : t("overview.quota", { most: fileSize(files.fileBytesMax) }),
     ],
-    [t("overview.servers"), t("overview.up", { up, servers }), ""],
+    [t("overview.servers"), t("overview.up", { up, servers }), "", up < servers],
     [
       t("overview.backup"),
       backup?.lastAtMs ? shortMoment(backup.lastAtMs) : t("overview.none"),
       "",
+      !backup?.lastAtMs || Boolean(backup.problem),
     ],
-  ];
+  ] as const;
   return (
     <dl className="figures">
-      {figures.map(([name, figure, note]) => (
-        <div key={name}>
+      {figures.map(([name, figure, note, isAmiss]) => (
+        <div key={name} data-amiss={isAmiss}>
           <dt>{name}</dt>
           <dd>
             {figure} <small>{note}</small>

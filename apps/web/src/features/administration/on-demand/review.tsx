@@ -33,7 +33,7 @@ export function ReviewNotice() {
   ].filter(Boolean);
   return (
     <div className={waiting.length > 0 ? "review toggle notice" : "review toggle"}>
-      <span role="status">{waiting.join(" ") || t("review.about")}</span>
+      <span role="status">{waiting.join(" ") || t(value ? "review.about" : "app.loading")}</span>
       <Button label={t("review.open")} onClick={() => open(ReviewDialog)} />
     </div>
   );

@@ -140,7 +140,12 @@ export function SearchTable<Row>(props: TableProps<Row>) {
           })}
         </tbody>
       </table>
-      {list.rows?.length === 0 && <EmptyState icon="search" text={t("table.empty")} />}
+      {list.rows?.length === 0 && (
+        <EmptyState
+          icon={list.text ? "search" : "list"}
+          text={t(list.text ? "table.empty" : "table.none")}
+        />
+      )}
       {list.hasMore && <QuietButton label={t("table.more")} onClick={list.showMore} />}
       {selection && selected.length > 0 && (
         <div className="bulk row-buttons">

@@ -55,6 +55,7 @@ export const { english, t } = catalogue({
 
   "table.actions": "Actions",
   "table.empty": "No results",
+  "table.none": "Nothing here yet",
   "table.more": "Show more",
 
   "role.admin": "Admin",
@@ -132,7 +133,7 @@ export const { english, t } = catalogue({
   "leaver.keep": "Keep: {webhook}",
   "leaver.invited": "People they invited keep their access: {names}.",
 
-  "review.about": "Account conflicts, and credentials that need a decision",
+  "review.about": "No account conflicts or paused credentials need a decision.",
   "review.conflictCount": "{count, plural, one {# account conflict.} other {# account conflicts.}}",
   "review.pausedCount": "{count, plural, one {# paused credential.} other {# paused credentials.}}",
   "review.open": "Review access",
@@ -207,8 +208,7 @@ export const { english, t } = catalogue({
   "options.provider": "Whoever {provider} lets in gets an account, even without an invite.",
   "options.testAbout": "See what a sign-in with {provider} would do, and change nothing",
   "options.test": "Test sign-in",
-  "options.noProvider":
-    "Whoever runs the servers connects an identity provider, with the setting sign_on.",
+  "options.noProvider": "No identity provider is connected. Whoever runs the servers can add one.",
   "options.testMail": "Send a test email to",
   "options.send": "Send",
   "options.sent": "The mail server accepted the email.",
@@ -286,9 +286,8 @@ export const { english, t } = catalogue({
 
   "audit.about": "Who signed in, and who changed what.",
   "audit.event": "Event",
-  "audit.action": "Action",
   "audit.somebody": "Somebody",
-  "audit.anAccount": "an account",
+  "audit.anAccount": "an unknown account",
   "audit.privateRoom": "room {id}",
   "teams.about": "A mention of a group notifies its people.",
   "teams.roomsHint": "Everybody in the group is added to them.",
@@ -310,7 +309,7 @@ export const { english, t } = catalogue({
   "retention.confirm": "Delete old messages",
 
   "holds.title": "Legal holds",
-  "holds.about": "Keep a room, also a private or deleted one",
+  "holds.about": "Keep everything in a room, even if it is private or gets deleted",
   "holds.add": "ID of another room to hold",
   "holds.room": "Private room or conversation {id}",
   "holds.deleted": "{name} (deleted)",

@@ -6,30 +6,28 @@ import { t } from "./texts.ts";
 
 const NEARLY_FULL = 0.8;
 
-/** Servers tell only admins about everyone's files. */
+/** Servers tell only admins about everyone's files. The console always shows those. */
 export function FileUsage() {
   const { client } = useChat();
   const { value } = useLoaded(() => client.call("getAccount"));
   const { fileBytes = 0, allFileBytes = 0, allFileBytesMax = 0 } = value ?? {};
-  const usage = (key: "settings.files" | "settings.allFiles", bytes: number, max: number) => {
-    const unlimited =
-      key === "settings.files" ? "settings.filesNoLimit" : "settings.allFilesNoLimit";
-    if (isUnlimitedQuota(max)) return <p>{t(unlimited, { size: fileSize(bytes) })}</p>;
-    return (
-      <p>
-        <span className="meter">
-          <span style={{ width: `${(100 * bytes) / max}%` }} />
-        </span>
-        {t(key, { size: fileSize(bytes), most: fileSize(max) })}{" "}
-        {key === "settings.files" && bytes > NEARLY_FULL * max && t("settings.freeSpace")}
-      </p>
-    );
-  };
+  const max = value?.fileBytesMax ?? LIMITS.fileBytesPerAccountMax;
+  const own = { size: fileSize(fileBytes), most: fileSize(max) };
+  const all = { size: fileSize(allFileBytes), most: fileSize(allFileBytesMax) };
   return (
     <>
-      {fileBytes > 0 &&
-        usage("settings.files", fileBytes, value?.fileBytesMax ?? LIMITS.fileBytesPerAccountMax)}
-      {allFileBytesMax > 0 && usage("settings.allFiles", allFileBytes, allFileBytesMax)}
+      {fileBytes > 0 && isUnlimitedQuota(max) && <p>{t("settings.filesNoLimit", own)}</p>}
+      {fileBytes > 0 && !isUnlimitedQuota(max) && (
+        <p>
+          <span className="meter">
+            <span style={{ width: `${(100 * fileBytes) / max}%` }} />
+          </span>
+          {t("settings.files", own)} {fileBytes > NEARLY_FULL * max && t("settings.freeSpace")}
+        </p>
+      )}
+      {allFileBytes > NEARLY_FULL * allFileBytesMax && (
+        <p className="notice">{t("settings.allFiles", all)}</p>
+      )}
     </>
   );
 }

@@ -5,7 +5,7 @@ import { useEffect, useState } from "react";
 import { useName } from "../../../core/people/names.tsx";
 import { useChat } from "../../../ui/chat-context.ts";
 import { kindOf } from "../../../ui/file-icon.tsx";
-import { folded, roomName, shortMoment } from "../../../ui/format.ts";
+import { folded, placeName, shortMoment } from "../../../ui/format.ts";
 import { useLoaded } from "../../../ui/hooks.ts";
 import { ListPanel } from "../../../ui/list-panel.tsx";
 import { closePanel, type ListPanelProps, showFromPanel } from "../../../ui/open-panel.ts";
@@ -39,7 +39,7 @@ export function FilesPanel({ room }: ListPanelProps) {
   const matches = (file: Attachment) =>
     (isAny || kindFor(file) === kind) && folded(file.name).includes(name);
   return (
-    <ListPanel title={t("files.title", { room: roomName(room, accountId) })}>
+    <ListPanel title={t("files.title", { room: placeName(room, accountId) })}>
       <div className="search-field">
         <input
           type="search"

@@ -5,6 +5,7 @@ import { t } from "./texts.ts";
 
 /** More would take the browser seconds to lay out. */
 const [ROWS_MAX, COLUMNS_MAX] = [500, 50];
+const NUMBER = /^[-+]?\d[\d.,]*%?$/;
 
 type Rows = readonly (readonly string[])[];
 
@@ -41,7 +42,9 @@ export function Sheet({ rows, isCut }: { readonly rows: Rows; readonly isCut: bo
             {body.map((row, line) => (
               <tr key={line}>
                 {row.map((cell, at) => (
-                  <td key={at}>{cell}</td>
+                  <td key={at} className={NUMBER.test(cell) ? "number" : undefined}>
+                    {cell}
+                  </td>
                 ))}
               </tr>
             ))}

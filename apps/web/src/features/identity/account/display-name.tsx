@@ -2,7 +2,6 @@ import { LIMITS } from "@parley/client/browser";
 import type { SettingProps } from "../../../core/feature.ts";
 import { useAccount, useChat } from "../../../ui/chat-context.ts";
 import { Field, Form } from "../../../ui/form.tsx";
-import { Button } from "../../../ui/parts.tsx";
 import { Unsaved, useTyped } from "../../../ui/typed.tsx";
 import { t } from "./texts.ts";
 
@@ -21,7 +20,6 @@ export function DisplayName({ run }: SettingProps) {
         autoComplete="name"
         {...name.field}
       />
-      <Button type="submit" label={t("app.change")} />
       <Unsaved texts={[name]} />
     </Form>
   );

@@ -8,7 +8,6 @@ import { Field, Form, Switch } from "../../../ui/form.tsx";
 import { plainName } from "../../../ui/format.ts";
 import { useLoaded, useRenderAfter } from "../../../ui/hooks.ts";
 import { Icon } from "../../../ui/icon.tsx";
-import { Button } from "../../../ui/parts.tsx";
 import { Unsaved, useTyped } from "../../../ui/typed.tsx";
 import { t } from "./texts.ts";
 
@@ -77,7 +76,6 @@ function JobTitle({ run }: SettingProps) {
   return (
     <Form className="line" onSubmit={() => run(save, t("profile.jobChanged"))}>
       <Field label={t("profile.job")} maxLength={LIMITS.jobTitleBytesMax} {...title.field} />
-      <Button type="submit" label={t("app.change")} />
       <Unsaved texts={[title]} />
     </Form>
   );

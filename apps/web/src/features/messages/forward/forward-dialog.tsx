@@ -7,6 +7,8 @@ import { useWhyNot } from "../../../core/composer/why-not.ts";
 import { Excerpt } from "../../../core/messages/excerpt.tsx";
 import { useName } from "../../../core/people/names.tsx";
 import { Match, matches } from "../../../core/rooms/matches.tsx";
+import { byActivity } from "../../../core/sidebar/sections.ts";
+import { useArrangement } from "../../../core/sidebar/state.ts";
 import { useAuthor, useChat, useRooms } from "../../../ui/chat-context.ts";
 import { placeName, tooLongText } from "../../../ui/format.ts";
 import { useAction } from "../../../ui/hooks.ts";
@@ -43,9 +45,19 @@ export function ForwardDialog({ message, onClose }: ForwardProps) {
   );
 }
 
+/** What is unread does not matter here. */
+const asRead = (room: Room): Room => ({
+  ...room,
+  unreadCount: 0,
+  mentionCount: 0,
+  markedSeq: 0,
+  threads: [],
+});
+
 function Choose({ rooms, onPick }: { rooms: readonly Room[]; onPick: (roomId: number) => void }) {
   const [text, setText] = useState("");
-  const list = useListbox(matches(rooms, text, useChat().accountId));
+  const recentIds = byActivity(rooms, useArrangement().newestMs).map(({ id }) => id);
+  const list = useListbox(matches(rooms.map(asRead), text, useChat().accountId, recentIds));
   return (
     <>
       <Combobox

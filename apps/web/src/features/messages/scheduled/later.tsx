@@ -33,7 +33,7 @@ function LaterEntry() {
   return (
     <ViewEntry icon="clock" label={t("later.title")} view="later">
       {count > 0 && (
-        <span className="badge mention">
+        <span className="badge plain">
           {count}
           <span className="sr-only"> {t("later.dueCount")}</span>
         </span>

@@ -55,7 +55,7 @@ export function ItemRow({ item, room, filter, unreadCount, onClear }: ItemRowPro
       onClear={noticeId === 0 && unreadCount > 0 ? onClear : undefined}
     >
       {thread > 0 && noticeId === 0 && <RootLine root={item.root} />}
-      <ItemLines item={item} />
+      <ItemLines item={item} room={room} />
     </Row>
   );
 }

@@ -9,9 +9,11 @@ import {
 import { Fragment, type ReactNode } from "react";
 import { Avatar } from "../../../core/people/avatar.tsx";
 import { useName } from "../../../core/people/names.tsx";
+import { isolated } from "../../../text/catalogue.ts";
 import { useBlocked, useChat } from "../../../ui/chat-context.ts";
 import { peerOf, placeName } from "../../../ui/format.ts";
-import { Summary } from "../../../ui/markdown/summary.tsx";
+import { useMentioned } from "../../../ui/markdown/mentioned.ts";
+import { lineFor, Summary } from "../../../ui/markdown/summary.tsx";
 import { rich, t } from "./texts.ts";
 
 const REASONS = {
@@ -28,9 +30,17 @@ const EMOJI_SHOWN_MAX = 5;
 export function About({ item: { kind }, room }: { item: ActivityItem; room: Room }) {
   const where = <bdi className="where">{placeName(room, useChat().accountId)}</bdi>;
   const reason = REASONS[kind as keyof typeof REASONS];
-  const isTalk = kind === ActivityKind.ACTIVITY_KIND_DIRECT && peerOf(room) !== undefined;
-  return isTalk ? t("activity.direct") : reason ? rich(reason, { room: where }) : where;
+  const peer = talkerOf(kind, room);
+  if (peer === undefined) return reason ? rich(reason, { room: where }) : where;
+  return (
+    <>
+      <Name id={peer.id} username={peer.username} /> {t("activity.direct")}
+    </>
+  );
 }
+
+const talkerOf = (kind: ActivityKind, room: Room) =>
+  kind === ActivityKind.ACTIVITY_KIND_DIRECT ? peerOf(room) : undefined;
 
 /** A thread's first words. */
 export function RootLine({ root }: { readonly root: Message | undefined }) {
@@ -45,12 +55,14 @@ export function RootLine({ root }: { readonly root: Message | undefined }) {
   );
 }
 
-export function ItemLines({ item }: { readonly item: ActivityItem }) {
+export function ItemLines({ item, room }: { item: ActivityItem; room: Room }) {
   const { messages, noticeId, otherActors: count } = item;
   if (noticeId === 0) {
     return messages.map((message, at) => {
       const skipped = skippedBefore(item, at);
-      const isNamed = skipped > 0 || message.authorId !== messages[at - 1]?.authorId;
+      const talkerId = talkerOf(item.kind, room)?.id;
+      const beforeId = (skipped > 0 ? undefined : messages[at - 1]?.authorId) ?? talkerId;
+      const isNamed = message.authorId !== beforeId;
       return (
         <Fragment key={message.id}>
           {skipped > 0 && <small className="gap">{t("inbox.gap", { count: skipped })}</small>}
@@ -76,9 +88,22 @@ export function ItemLines({ item }: { readonly item: ActivityItem }) {
 }
 
 function Words({ message }: { readonly message: Message }) {
+  const { accountId, signIn } = useChat();
+  const mention = `@${isolated(useName(accountId, signIn.username))}`;
+  const line = lineFor(useMentioned(message), message);
+  const at = message.mentions.includes(accountId) ? line.indexOf(mention) : -1;
+  if (at < 0) {
+    return (
+      <bdi>
+        <Summary message={message} />
+      </bdi>
+    );
+  }
   return (
     <bdi>
-      <Summary message={message} />
+      {line.slice(0, at)}
+      <mark>{mention}</mark>
+      {line.slice(at + mention.length)}
     </bdi>
   );
 }

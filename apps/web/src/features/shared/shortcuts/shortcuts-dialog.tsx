@@ -3,7 +3,7 @@ import type { Shortcut } from "../../../core/feature.ts";
 import { MESSAGE_KEYS } from "../../../core/messages/message-keys.ts";
 import { keyNames } from "../../../text/keys.ts";
 import { type Closable, Modal } from "../../../ui/modal.tsx";
-import { rich, t } from "./texts.ts";
+import { t } from "./texts.ts";
 
 interface KeyRow extends Pick<Shortcut, "rank" | "keys" | "about"> {
   readonly isInList?: boolean;
@@ -44,21 +44,25 @@ export function ShortcutsDialog({ onClose }: Closable) {
   const inList = useAdded("listShortcuts").map((one) => ({ ...one, isInList: true }));
   const rows = byRank<KeyRow>([...coreKeys(), ...useAdded("shortcuts"), ...inList]);
   return (
-    <Modal title={t("keys.title")} onClose={onClose}>
-      <dl className="keys">
-        {rows.map(({ keys, about, isInList }) => (
-          <div key={about}>
-            <dt>
-              {isInList ? (
-                rich("keys.inMessages", { keys: <kbd>{keys}</kbd> })
-              ) : (
-                <kbd>{keyNames(keys)}</kbd>
-              )}
-            </dt>
-            <dd>{about}</dd>
-          </div>
-        ))}
-      </dl>
+    <Modal title={t("keys.title")} className="wide" onClose={onClose}>
+      <Keys rows={rows.filter(({ isInList }) => !isInList)} />
+      <h3>{t("keys.inMessages")}</h3>
+      <Keys rows={rows.filter(({ isInList }) => isInList)} />
     </Modal>
+  );
+}
+
+function Keys({ rows }: { readonly rows: readonly KeyRow[] }) {
+  return (
+    <dl className="keys">
+      {rows.map(({ keys, about }) => (
+        <div key={about}>
+          <dt>
+            <kbd>{keyNames(keys)}</kbd>
+          </dt>
+          <dd>{about}</dd>
+        </div>
+      ))}
+    </dl>
   );
 }

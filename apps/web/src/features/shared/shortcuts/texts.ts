@@ -1,7 +1,7 @@
 import { catalogue } from "../../../text/catalogue.ts";
 import { english as shared } from "../../../text/texts.ts";
 
-export const { english, t, rich } = catalogue({
+export const { english, t } = catalogue({
   ...shared,
   "room.shortcuts": "Keyboard shortcuts",
   "keys.list": "Show shortcuts",
@@ -12,7 +12,7 @@ export const { english, t, rich } = catalogue({
   "keys.editLast": "Edit your last message (when the box is empty)",
   "keys.pageKeys": "Page Up / Page Down",
   "keys.page": "Scroll the messages while you write",
-  "keys.inMessages": "{keys} in messages",
+  "keys.inMessages": "In the list of messages",
   "keys.messages": "Move between messages, then Tab for actions",
   "keys.thread": "Reply in thread",
   "keys.react": "Add a reaction",

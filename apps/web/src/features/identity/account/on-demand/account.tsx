@@ -49,14 +49,17 @@ export function Sessions({ run }: SettingProps) {
       <ul className="people">
         {value?.sessions.map((session) => (
           <li key={session.id}>
-            <bdi>{nameOf(session)}</bdi>
-            <small>
-              {t("settings.since", {
-                when: dayName(session.usedAtMs ?? session.createdAtMs, Date.now()),
-                since: momentName(session.createdAtMs, Date.now()),
-              })}
-            </small>
-            <span className="spacer" />
+            <span className="person">
+              <b>
+                <bdi>{nameOf(session)}</bdi>
+              </b>{" "}
+              <small>
+                {t("settings.since", {
+                  when: dayName(session.usedAtMs ?? session.createdAtMs, Date.now()),
+                  since: momentName(session.createdAtMs, Date.now()),
+                })}
+              </small>
+            </span>
             {session.current ? (
               <small>{t("settings.thisOne")}</small>
             ) : (
