@@ -145,7 +145,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const { page } = rosa;
       await openAccount(page);
       await page.getByLabel("Display name").fill("Rosa of the hill");
-      await page.getByRole("button", { name: "Change" }).first().click();
+      await page.getByRole("button", { name: "Save" }).click();
       await page.getByText("Name updated.").waitFor();
       const scheme = () => page.evaluate(() => getComputedStyle(document.body).colorScheme);
       await chooseOption(page.getByLabel("Theme"), "Dark");

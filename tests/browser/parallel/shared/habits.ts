@@ -75,7 +75,7 @@ describe.skipIf(CHROMIUM === undefined)("habits", { timeout: 300_000, concurrent
       .poll(async () => (await client.call("getSidebar")).sidebar?.own?.sections)
       .toMatchObject([{ name: "Forge", folded: true, roomIds: { length: 3 } }]);
     await button(page, "Browse rooms").click();
-    await page.getByRole("dialog").getByRole("heading", { name: "Browse" }).waitFor();
+    await page.getByRole("dialog").getByRole("heading", { name: "Rooms and people" }).waitFor();
     await Promise.all([stage.dismiss(person), client.close()]);
   });
 
