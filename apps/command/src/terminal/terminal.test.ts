@@ -27,8 +27,8 @@ describe("a line of input", () => {
       rest: "lobby two",
     });
     expect(parse("/dm ann two  spaces")).toMatchObject({ rest: "ann two  spaces" });
-    expect(parse("/explode")).toEqual({ kind: "unknown", word: "explode" });
-    expect(parse("/")).toEqual({ kind: "unknown", word: "" });
+    expect(parse("/explode")).toEqual({ kind: "unknown", word: "explode", rest: "" });
+    expect(parse("/")).toEqual({ kind: "unknown", word: "", rest: "" });
   });
   it("every command in the help is understood", () => {
     for (const { name, usage } of commands) {

@@ -34,7 +34,8 @@ export function About({ item: { kind }, room }: { item: ActivityItem; room: Room
   if (peer === undefined) return reason ? rich(reason, { room: where }) : where;
   return (
     <>
-      <Name id={peer.id} username={peer.username} /> {t("activity.direct")}
+      <Name id={peer.id} username={peer.username} />{" "}
+      <span className="sr-only">{t("activity.direct")}</span>
     </>
   );
 }
