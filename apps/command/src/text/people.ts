@@ -14,7 +14,7 @@ export function accountText(account: Account): string {
 export function lastSeen(account: Account): string {
   if (account.deactivated) return pc.yellow("deactivated");
   if (account.bot) return pc.dim("bot");
-  if (account.online) return pc.green("online");
+  if (account.online) return account.away ? pc.dim("away") : pc.green("online");
   if (account.lastSeenMs === 0) return pc.dim("never seen");
   return pc.dim(`last seen ${shortTime(account.lastSeenMs)}`);
 }

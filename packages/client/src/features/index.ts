@@ -30,6 +30,7 @@ export { type Presence, Presences } from "./identity/presence.ts";
 export { type NewFactor, newSecondFactor } from "./identity/second-factor.ts";
 export { statusOf, type TypedStatus, typedStatus } from "./identity/status.ts";
 export {
+  type DraftConflict,
   type DraftContent,
   type DraftPlace,
   type DraftStore,

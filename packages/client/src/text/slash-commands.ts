@@ -32,6 +32,9 @@ export function typedCommand(line: string): TypedCommand {
 
 /** Commands that only shape a message. A bot's command of the same name goes first. */
 export const TEXT_COMMANDS: ReadonlyMap<string, (text: string) => string> = new Map([
-  ["me", (text: string) => text.replace(/^(\s*)(.*\S)/gm, "$1_$2_")],
+  [
+    "me",
+    (text: string) => (/\b_|_\b/.test(text) ? text : text.replace(/^(\s*)(.*\S)/gm, "$1_$2_")),
+  ],
   ["shrug", (text: string) => `${text} ¯\\_(ツ)_/¯`.trim()],
 ]);

@@ -318,7 +318,7 @@ describe.skipIf(CHROMIUM === undefined)("the inbox", { timeout: 300_000, concurr
   );
 
   test("what opening has read can be marked as unread again", SLOW, async () => {
-    const { own, other, roomId, close } = await pair("agata", "aghast", "again");
+    const { own, other, roomId, talkId, close } = await pair("agata", "aghast", "again");
     await own.send(roomId, "Lunch?");
     await other.send(roomId, "Soup", { threadRootSeq: 1 });
     await inTurns(
@@ -326,14 +326,15 @@ describe.skipIf(CHROMIUM === undefined)("the inbox", { timeout: 300_000, concurr
       (text) => other.send(roomId, text),
     );
     await other.send(roomId, "@agata look");
+    await other.send(talkId, "Psst");
     const agata = await stage.browserOf(own, { path: "/inbox" });
     const { page } = agata;
-    for (const words of ["Soup", "look"]) {
+    for (const words of ["Soup", "look", "Psst"]) {
       await unread(page, words).click();
       await read(page, words).press("u");
       await unread(page, words).waitFor();
     }
-    await entry(page).getByText("2 unread").waitFor();
+    await entry(page).getByText("3 unread").waitFor();
     await Promise.all([stage.dismiss(agata), close()]);
   });
 

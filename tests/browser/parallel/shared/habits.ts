@@ -41,6 +41,14 @@ describe.skipIf(CHROMIUM === undefined)("habits", { timeout: 300_000, concurrent
     const both = expect.stringMatching(/^Dear all,\nthe (plan\nthe date|date\nthe plan)$/);
     await expect.poll(texts).toEqual([both, both]);
 
+    await composer(phone.page).press("Control+Home");
+    await composer(desk.page).press("Control+End");
+    await desk.page.keyboard.type("!");
+    await turnAway(desk.page);
+    await expect.poll(() => textIn(composer(phone.page))).toMatch(/!$/);
+    await phone.page.keyboard.type("Hi. ");
+    expect(await textIn(composer(phone.page))).toMatch(/^Hi\. Dear/);
+
     await composer(phone.page).press("Enter");
     await delivered(desk.page, "the plan");
     await expect.poll(texts).toEqual(["", ""]);
@@ -123,6 +131,11 @@ describe.skipIf(CHROMIUM === undefined)("habits", { timeout: 300_000, concurrent
     await say(page, "+:eyes:");
     await last.getByRole("button", { name: /👀/ }).first().waitFor();
     await expect.poll(() => textIn(composer(page))).toBe("");
+
+    await composer(page).fill("- some **bold** words and `code` here\n".repeat(150));
+    await composer(page).press("Control+a");
+    await composer(page).press("Delete");
+    expect(await textIn(composer(page))).toBe("");
 
     await last.locator(".body").click();
     await page.keyboard.type("test");

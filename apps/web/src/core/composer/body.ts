@@ -9,7 +9,7 @@ const WAIT_MS = 3_000;
 
 const FACES: Readonly<Record<string, string>> = { ":)": "🙂", ";)": "😉", ":(": "🙁", ":D": "😄" };
 /** It matches code too, in order to skip it. */
-const FACE = /```.*?(?:```|$)|`[^`\n]*`|(?<!\S)[:;]-?[()D](?!\S)/gs;
+const FACE = /```.*?(?:```|$)|`[^`\n]*`|(?<!\S)[:;]-?[()D](?=_?(?:\s|$))/gs;
 
 const withFaces = (text: string) => text.replace(FACE, (all) => FACES[all.replace("-", "")] ?? all);
 
@@ -28,4 +28,9 @@ export async function reactionIn(typed: string): Promise<string | undefined> {
   const emoji = await withEmoji(word);
   const isOne = /^[\p{ExtPict}\p{RI}]/u.test(emoji) && firstSign(emoji) === emoji;
   return isOne || /^:[\w+-]+:$/.test(emoji) ? emoji : undefined;
+}
+
+export async function isCustomEmoji({ client }: Chat, code: string): Promise<boolean> {
+  const { customNames } = await import("../../ui/emoji/emoji.ts");
+  return (await customNames(client)).includes(code.slice(1, -1));
 }

@@ -59,12 +59,15 @@ export function createEditor(mount: HTMLElement, text: string, options: EditorOp
         focus() {
           if (selectionOf(view).every((at) => at === 0) || !holdsSelection(view)) view.focus();
         },
-        // Browsers would put the lines of a dictated text into elements of their own.
         beforeinput(_, event) {
           const { inputType, data } = event;
-          if (inputType !== "insertText" || !data?.includes("\n")) return false;
+          const isOwn = inputType === "insertText" || /^delete(?:Content|Word)/.test(inputType);
+          // Browsers would put the lines of a dictated text into elements of their own. And they
+          // take seconds to remove a selection with many decorations.
+          const isSpecial = data?.includes("\n") || getSelection()?.isCollapsed === false;
+          if (!isOwn || !isSpecial || !event.cancelable) return false;
           event.preventDefault();
-          return type(view, data);
+          return type(view, data ?? "");
         },
       },
       clipboardTextSerializer: ({ content }) => content.textBetween(0, content.size),
@@ -142,9 +145,11 @@ function onKey(view: EditorView, event: KeyboardEvent): boolean {
 function show(view: EditorView, next: string): void {
   const now = view.state.doc.textContent;
   if (now === next) return;
-  // Sending takes the beginning away, and leaves what was typed since.
-  const kept = now.endsWith(next) ? next.length : 0;
-  const change = view.state.tr.insertText(next.slice(0, next.length - kept), 0, now.length - kept);
-  const placed = kept > 0 ? change : selecting(change, next.length, next.length);
-  view.dispatch(placed.setMeta("addToHistory", false));
+  const most = Math.min(now.length, next.length);
+  let [start, end] = [0, 0];
+  while (end < most && now.at(-1 - end) === next.at(-1 - end)) end += 1;
+  while (start + end < most && now[start] === next[start]) start += 1;
+  const change = selecting(view.state.tr, ...selectionOf(view));
+  change.insertText(next.slice(start, next.length - end), start, now.length - end);
+  view.dispatch(change.setMeta("addToHistory", false));
 }

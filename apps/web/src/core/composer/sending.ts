@@ -7,8 +7,9 @@ import { useChat } from "../../ui/chat-context.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import type { ComposerButtonProps } from "../feature.ts";
-import { bodyOf, reactionIn } from "./body.ts";
+import { bodyOf, isCustomEmoji, reactionIn } from "./body.ts";
 import type { Draft } from "./draft.ts";
+import { t } from "./texts.ts";
 import { useWhyNot } from "./why-not.ts";
 import type { Writing } from "./writing.ts";
 
@@ -99,6 +100,9 @@ function useSender({ room, threadRootSeq, acts, ...writing }: Writing, draft: Dr
   /** Resolves with the text of a message, unless it was a command or a reaction. */
   const perform = async (typed: string, hasFiles: boolean): Promise<string | undefined> => {
     const emoji = hasFiles ? undefined : await reactionIn(typed);
+    if (emoji?.startsWith(":") && !(await isCustomEmoji(chat, emoji))) {
+      return void draft.setNote({ kind: "problem", text: t("composer.noEmoji", { emoji }) });
+    }
     if (emoji && writing.lastSeq > 0) {
       await chat.client.call("react", { roomId: room.id, seq: writing.lastSeq, emoji, add: true });
       return void remove(typed);

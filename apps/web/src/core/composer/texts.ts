@@ -17,6 +17,7 @@ export const { english, t, rich } = catalogue({
   "composer.peerDeleted": "This person deleted their account.",
   "composer.allGone": "No one else here can get messages.",
   "composer.answeringEarlier": "Replying to an earlier message.",
+  "composer.noEmoji": "There is no emoji {emoji}.",
   "composer.send": "Send",
   "command.sendAnyway": "Send as message",
 

@@ -33,9 +33,9 @@ export function stepsToMessage(event: KeyboardEvent<HTMLElement>): boolean {
   const messages = messagesIn(list);
   const at = messages.findIndex((one) => one.contains(target as Node));
   const next = at >= 0 ? messages[at + step] : messages.findLast((one) => isSeen(one, list));
+  steppedTo = next ?? messages[at];
   if (next === undefined) return false;
   next.focus();
-  steppedTo = next;
   return true;
 }
 

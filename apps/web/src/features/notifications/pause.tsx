@@ -5,7 +5,7 @@ import { serverNowMs, useChat, useOwnAccount } from "../../ui/chat-context.ts";
 import { Choice } from "../../ui/form.tsx";
 import { isDate, momentName } from "../../ui/format.ts";
 import { useRenderAfter, useStore } from "../../ui/hooks.ts";
-import { Icon } from "../../ui/icon.tsx";
+import { Icon, type IconName } from "../../ui/icon.tsx";
 import { Menu } from "../../ui/menu.tsx";
 import { QuietButton } from "../../ui/parts.tsx";
 import { toastProblem } from "../../ui/toast.tsx";
@@ -60,16 +60,21 @@ export function AvailabilityLine() {
   const { client } = useChat();
   const { isPaused, when, choose } = usePause();
   const isAway = useOwnAccount(({ away }) => away);
-  if (!isPaused && !isAway) return null;
   const comeBack = () => client.call("setAway", { away: false }).catch(toastProblem);
   const paused = when ? t("sidebar.quietUntil", { when }) : t("sidebar.quiet");
-  return (
+  const line = (icon: IconName, text: string, onEnd: () => unknown) => (
     <p className="me do-not-disturb">
       <span>
-        <Icon name={isPaused ? "moon" : "clock"} /> {isPaused ? paused : t("away.shown")}
+        <Icon name={icon} /> {text}
       </span>
-      <QuietButton label={t("sidebar.quietEnd")} onClick={isPaused ? () => choose() : comeBack} />
+      <QuietButton label={t("sidebar.quietEnd")} onClick={() => onEnd()} />
     </p>
+  );
+  return (
+    <>
+      {isPaused && line("moon", paused, choose)}
+      {isAway && line("clock", t("away.shown"), comeBack)}
+    </>
   );
 }
 

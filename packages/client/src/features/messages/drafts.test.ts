@@ -118,3 +118,9 @@ test.each([
 ])("%j and %j merge into %j", (mine, theirs, merged) => {
   expect(mergedDraft("Dear", mine, theirs)).toBe(merged);
 });
+
+test("changes to different lines both apply, and double nothing", () => {
+  const base = "Agenda\n- budget\n\n- hiring\nThanks";
+  const merged = mergedDraft(base, `${base} all`, base.replace("Agenda", "Monday"));
+  expect(merged).toBe("Monday\n- budget\n\n- hiring\nThanks all");
+});

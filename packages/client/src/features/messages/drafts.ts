@@ -10,6 +10,12 @@ import { View } from "../../views/observable.ts";
 export type DraftPlace = Pick<Draft, "roomId" | "threadRootSeq">;
 export type DraftContent = Pick<Draft, "text" | "replyToSeq">;
 
+/**
+ * Another device has changed a draft that has changes here too. "merged": it now has both.
+ * "ended": it was sent or discarded there, and stays here.
+ */
+export type DraftConflict = "merged" | "ended";
+
 /** Where a device keeps its drafts. It must outlive the client, as the outbox does. */
 export interface DraftStore {
   /** Ends with the store's contents, since it vouches that they include this device's saves. */
@@ -17,8 +23,7 @@ export interface DraftStore {
   /** Those with a text or a base. */
   places(): readonly DraftPlace[];
   get(place: DraftPlace): DraftContent;
-  /** `isMerged`: two devices have changed it, and it now has the words of both. */
-  set(place: DraftPlace, content: DraftContent, isMerged: boolean): void;
+  set(place: DraftPlace, content: DraftContent, conflict: DraftConflict | undefined): void;
   /** The account's draft that the device's was made from. */
   baseOf(place: DraftPlace): Draft | undefined;
   setBase(place: DraftPlace, base: Draft | undefined): void;
@@ -133,7 +138,9 @@ export class DraftSync extends View {
       const text = mergedDraft(base?.text ?? "", mine.text, theirs.text);
       const { replyToSeq } = text === theirs.text ? theirs : mine;
       const isMerged = text !== mine.text && text !== theirs.text;
-      if (text + mine.text !== "") store.set(theirs, { text, replyToSeq }, isMerged);
+      const isEnded = theirs.text === "" && text !== "" && Boolean(base?.text);
+      const conflict = isMerged ? "merged" : isEnded ? "ended" : undefined;
+      if (text + mine.text !== "") store.set(theirs, { text, replyToSeq }, conflict);
     }
     store.setBase(theirs, theirs);
     // Its own save may arrive after the text was sent.
@@ -154,15 +161,20 @@ function isSaved({ text, replyToSeq }: DraftContent, base: Draft | undefined): b
   return text === (base?.text ?? "") && (text === "" || replyToSeq === base?.replyToSeq);
 }
 
-/** If both have changed `base`, each line of both is kept, and their common start and end once. */
+/** If both have changed `base`, each side's new lines are kept, and neither's removed ones. */
 export function mergedDraft(base: string, mine: string, theirs: string): string {
   if (mine === base) return theirs;
   if (theirs === base || mine.startsWith(theirs)) return mine;
   if (theirs.startsWith(mine)) return theirs;
-  const [own, others] = [mine.split("\n"), theirs.split("\n")];
-  let [start, end] = [0, 0];
-  const most = Math.min(own.length, others.length);
-  while (start < most && own[start] === others[start]) start += 1;
-  while (start + end < most && own.at(-1 - end) === others.at(-1 - end)) end += 1;
-  return own.toSpliced(own.length - end, 0, ...others.slice(start, others.length - end)).join("\n");
+  const [before, others] = [new Set(base.split("\n")), theirs.split("\n")];
+  const isKept = (line: string) => line === "" || !before.has(line) || others.includes(line);
+  const lines = mine.split("\n").filter(isKept);
+  // From the end, each of their new lines goes before the one that follows it in their text.
+  let at = lines.length;
+  for (const line of others.toReversed()) {
+    const found = at === 0 ? -1 : lines.lastIndexOf(line, at - 1);
+    if (found >= 0) at = found;
+    else if (!before.has(line) && !lines.includes(line)) lines.splice(at, 0, line);
+  }
+  return lines.join("\n");
 }

@@ -94,14 +94,21 @@ function Pdf({ file }: FileProps) {
   );
 }
 
+/** Windows writes many logs in UTF-16, and Excel's CSV in a code page. The end may be cut off. */
+function textOf(bytes: Uint8Array): string {
+  const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : "utf-8";
+  const text = new TextDecoder(encoding).decode(bytes, { stream: true });
+  const isCodePage = text.includes("\ufffd") && !/[^\p{ASCII}\ufffd]/u.test(text);
+  return isCodePage ? new TextDecoder("windows-1252").decode(bytes) : text;
+}
+
 function Text({ file: { fileId, name, size } }: FileProps) {
   const { client } = useChat();
   const { value, problem } = useLoaded(async () => {
     const bytes = await downloadRange(client, fileId, 0, Math.min(size, TEXT_BYTES_MAX));
-    // Windows writes many logs in UTF-16.
-    const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : "utf-8";
-    const text = new TextDecoder(encoding).decode(bytes, { stream: true });
-    return { text, rows: /\.[ct]sv$/i.test(name) ? rowsOf(text) : undefined };
+    const text = textOf(bytes);
+    const isSheet = /\.[ct]sv$/i.test(name);
+    return { text, rows: isSheet ? rowsOf(text, size > TEXT_BYTES_MAX) : undefined };
   });
   const { text, rows } = value ?? {};
   if (text === undefined) return problem ? <Alert text={problem} /> : <p>{t("app.loading")}</p>;

@@ -37,7 +37,8 @@ export function FilesPanel({ room }: ListPanelProps) {
   if (isGone) return null;
   const [name, isAny] = [folded(text.trim()), kind === "files.all"];
   const matches = (file: Attachment) =>
-    (isAny || kindFor(file) === kind) && folded(file.name).includes(name);
+    (isAny || kindFor(file) === kind) &&
+    name.split(" ").every((word) => folded(file.name).includes(word));
   return (
     <ListPanel title={t("files.title", { room: placeName(room, accountId) })}>
       <div className="search-field">

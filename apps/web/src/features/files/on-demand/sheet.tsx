@@ -9,22 +9,37 @@ const NUMBER = /^[-+]?\d[\d.,]*%?$/;
 
 type Rows = readonly (readonly string[])[];
 
-/** Undefined if it is no table. In many countries, spreadsheets write semicolons. */
-export function rowsOf(text: string): Rows | undefined {
-  const head =
-    text
-      .slice(0, 4_096)
-      .replace(/"[^"]*"/g, "")
-      .split(/[\r\n]/, 1)[0] ?? "";
-  const countOf = (sign: string) => head.split(sign).length;
-  const [delimiter = ","] = [",", ";", "\t"].sort((one, other) => countOf(other) - countOf(one));
-  const lenient = { relax_column_count: true, relax_quotes: true, skip_empty_lines: true };
+const OPTIONS = {
+  record_delimiter: ["\r\n", "\n", "\r"],
+  relax_column_count: true,
+  relax_quotes: true,
+  skip_empty_lines: true,
+  to: ROWS_MAX + 1,
+};
+
+/** `isCut`: the text may end within a cell. Undefined if it has no rows. */
+export function rowsOf(text: string, isCut: boolean): Rows | undefined {
+  // Excel may name the delimiter in a first line.
+  const [line = "", delimiter = delimiterOf(text)] = /^sep=(.)\r?\n/.exec(text) ?? [];
+  const read = (more: object): Rows =>
+    parse(text.slice(line.length), { ...OPTIONS, delimiter, ...more });
   try {
-    const rows = parse(text, { delimiter, to: ROWS_MAX + 1, ...lenient });
+    const rows = read({ skip_records_with_error: isCut });
     return rows.length > 0 ? rows : undefined;
   } catch {
-    return undefined;
+    // A quotation mark is never closed, so it is just a character.
+    return read({ quote: false });
   }
+}
+
+/** The sign that most of the first lines have. Among equals the comma loses, as in "1,50". */
+function delimiterOf(text: string): string {
+  const lines = text
+    .slice(0, 16_384)
+    .replace(/"[^"]*"/g, "")
+    .split(/[\r\n]+/, 20);
+  const countOf = (sign: string) => lines.filter((line) => line.includes(sign)).length;
+  return ["\t", ";", ","].sort((one, other) => countOf(other) - countOf(one))[0] ?? ",";
 }
 
 export function Sheet({ rows, isCut }: { readonly rows: Rows; readonly isCut: boolean }) {

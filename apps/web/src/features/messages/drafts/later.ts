@@ -27,6 +27,8 @@ const syncOf = perChat((chat) => new DraftSync(chat.client, chat.sync, storeOf(c
 function KeepDrafts() {
   const sync = syncOf(useChat());
   useEffect(() => editedDraft.subscribe(() => sync.edited(editedDraft.getSnapshot())), [sync]);
+  // The tab that has sent a draft may close before it can say so.
+  useWindowEvent("storage", ({ oldValue, newValue }) => oldValue && !newValue && void sync.save());
   useWindowEvent("blur", () => void sync.save());
   useWindowEvent("visibilitychange", () => document.hidden && void sync.save());
   return null;
@@ -38,13 +40,18 @@ function storeOf({ scope, sync, accountId }: Chat): DraftStore {
     deviceId: deviceIdOf(scope),
     places: () => [...placesOfDrafts(scope), ...placesOfBases(scope)],
     get: (place) => ({ text: at(place).get(), replyToSeq: at(place).replyTo.get() }),
-    set(place, { text, replyToSeq }, isMerged) {
+    set(place, { text, replyToSeq }, conflict) {
       const saved = at(place);
       saved.set(text);
       saved.replyTo.set(replyToSeq);
       tellOfKept(`${saved.key}:reply`);
-      const room = isMerged && sync.rooms.getSnapshot().rooms.find(({ id }) => id === place.roomId);
-      if (room) toast({ text: t("drafts.merged", { name: placeName(room, accountId) }) });
+      const room = conflict && sync.rooms.getSnapshot().rooms.find(({ id }) => id === place.roomId);
+      if (room)
+        toast({
+          text: t(conflict === "merged" ? "drafts.merged" : "drafts.ended", {
+            name: placeName(room, accountId),
+          }),
+        });
     },
     baseOf: (place) => at(place).base.get(),
     setBase: (place, base) => at(place).base.set(base),

@@ -4,5 +4,7 @@ import { english as shared } from "../../../text/texts.ts";
 export const { english, t } = catalogue({
   ...shared,
   "drafts.limit": "You have {limit} drafts. Further ones stay in this browser.",
+  "drafts.ended":
+    "Your draft for {name} was sent or discarded on another device. This version has further changes, so it stays.",
   "drafts.merged": "You changed your draft for {name} on two devices. It now has both versions.",
 });

@@ -28,8 +28,9 @@ export async function forward(chat: Chat, what: Forward, signal: AbortSignal): P
   const from = t("forward.from", { name: author.replace(/[[\]]/g, "") });
   const path = pathOf({ ...message, thread: message.threadRootSeq });
   const quote = asQuote(`[${from}](${path})\n\n${message.body}`);
-  const end = comment && `\n\n${comment}`;
-  const body = cutToBytes(quote, LIMITS.bodyBytesMax - bytesOf(end)) + end;
+  // The quotation comes last, so that its files stand under it.
+  const start = comment && `${comment}\n\n`;
+  const body = start + cutToBytes(quote, LIMITS.bodyBytesMax - bytesOf(start));
   await chat.client.enqueue(room.id, body, files.length > 0 ? { files } : {}).stored;
 }
 

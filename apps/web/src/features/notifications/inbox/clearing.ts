@@ -32,10 +32,16 @@ export function undoClearing(): void {
 /** The servers' count, without what the page has marked since. `room` is from `useRooms`. */
 export function unreadIn(item: ActivityItem, room: Room, seen: SeenMessages): number {
   const { threadRootSeq, unreadSeqs, unreadCount } = item;
+  if (unreadCount === 0 && isMarked(item, room)) return 1;
   if (!isWholePlace(item))
     return unreadCount - unreadSeqs.filter((seq) => seen.has(room.id, seq)).length;
   const place = threadRootSeq > 0 ? followedThread(room, threadRootSeq) : room;
   return Math.min(unreadCount, place?.unreadCount ?? 0);
+}
+
+/** The user has marked its room as unread from one of its messages. */
+function isMarked({ threadRootSeq, noticeId, messages }: ActivityItem, room: Room): boolean {
+  return threadRootSeq + noticeId === 0 && messages.some(({ seq }) => seq === room.markedSeq);
 }
 
 /** It stands for all of its conversation, or for more mentions than the servers name. */
@@ -59,6 +65,7 @@ export function clearItem(chat: Chat, item: ActivityItem, room: Room): void {
   const { kind, roomId, threadRootSeq, unreadSeqs, messages } = item;
   const seen = seenOf(chat);
   if (isWholePlace(item)) clearPlace(chat, room, threadRootSeq);
+  else if (unreadSeqs.length === 0 && isMarked(item, room)) chat.unmark(room);
   // Servers of 0.3.0 have only the read position.
   else if (!seen.isSupported) chat.reads.passed(roomId, messages.at(-1)?.seq ?? 0, threadRootSeq);
   else {
@@ -91,8 +98,5 @@ export async function restoreItem(chat: Chat, item: ActivityItem): Promise<void>
   } else if (threadRootSeq > 0) {
     await chat.reads.settle(roomId, threadRootSeq);
     await chat.client.call("markThreadUnread", { roomId, seq });
-  } else {
-    await chat.client.call("setRoomPreference", { roomId, markedSeq: seq });
-    toast({ text: t("inbox.roomMarked") });
-  }
+  } else await chat.client.call("setRoomPreference", { roomId, markedSeq: seq });
 }

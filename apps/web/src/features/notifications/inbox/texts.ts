@@ -31,7 +31,6 @@ export const { english, t, rich } = catalogue({
   "inbox.catchUp": "Catch up",
   "inbox.read": "Mark as read",
   "inbox.unread": "Mark as unread",
-  "inbox.roomMarked": "The conversation is unread from that message on.",
   "inbox.cleared": "Marked as read.",
   "inbox.unfollow": "Unfollow",
   "inbox.unfollowed": "Unfollowed the thread.",

@@ -6,12 +6,14 @@ import {
   ActivityList,
   addressedIn,
   type Observable,
+  type Room,
 } from "@parley/client/browser";
 import { useEffect, useSyncExternalStore } from "react";
 import { perChat } from "../../../chat/per-chat.ts";
 import { listedOf } from "../../../chat/seen.ts";
 import { useIsSurelyUpgraded } from "../../../releases/0.2.0.ts";
 import { useChat, useRooms } from "../../../ui/chat-context.ts";
+import { isDirect } from "../../../ui/format.ts";
 import { useRoute } from "../../../ui/route.ts";
 import { isDue, useLater } from "../../messages/scheduled/state.ts";
 import { notificationsOf } from "../state.ts";
@@ -45,7 +47,8 @@ export function useWaiting(): { count: number; hasReactions: boolean } {
   const { rooms } = useRooms();
   const items = useUncounted();
   const counted = items.filter(({ kind }) => kind !== ActivityKind.ACTIVITY_KIND_REACTION);
-  const inRooms = rooms.reduce((sum, room) => sum + addressedIn(room), useDueCount());
+  const countIn = (room: Room) => addressedIn(room) || Number(isDirect(room) && room.markedSeq > 0);
+  const inRooms = rooms.reduce((sum, room) => sum + countIn(room), useDueCount());
   const count = counted.reduce((sum, { unreadCount }) => sum + unreadCount, inRooms);
   return { count, hasReactions: counted.length < items.length };
 }
