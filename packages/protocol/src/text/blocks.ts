@@ -234,7 +234,8 @@ function textOf(node: Syntax): string {
   if (typeof node === "string") return node;
   const text = node.children.map(textOf).join("");
   if (node.kind === "li" && node.value !== undefined) return `${node.value}. ${text}`;
-  // Or it would pass for the author's own words.
+  // Without their marks, these would pass for what the author says.
+  if (node.kind === "del") return `~${text}~`;
   if (node.kind === "blockquote" && text.trim() !== "") return `“${text.trim()}” `;
   return ["p", "pre", "th", "td"].includes(node.kind) ? `${text} ` : text;
 }

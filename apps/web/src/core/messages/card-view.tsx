@@ -11,6 +11,7 @@ import {
   isRoomWebhook,
 } from "@parley/client/browser";
 import { createElement, Fragment, type ReactNode, useState } from "react";
+import { formatList } from "../../text/locale.ts";
 import { useAccount, useChat } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
 import { isDate, shortMoment } from "../../ui/format.ts";
@@ -47,11 +48,16 @@ export function CardView({ card, botId, ...place }: Place & { card: Card; botId?
       {each(parts, (part) =>
         partOf(isWebhook || bot?.deleted ? withoutActions(part) : part, place),
       )}
-      {isWebhook && parts.some(({ buttons }) => buttons.some(({ url }) => url === "")) && (
-        <p className="note">{t("card.noAnswer")}</p>
-      )}
+      {isWebhook && <NoAnswer parts={parts} />}
     </div>
   ));
+}
+
+function NoAnswer({ parts }: { readonly parts: readonly CardPart[] }) {
+  const dead = parts.flatMap(({ buttons }) => buttons).filter(({ url }) => url === "");
+  if (dead.length === 0) return null;
+  const names = formatList(dead.map(({ label }) => `“${label}”`));
+  return <p className="note">{t("card.noAnswer", { names })}</p>;
 }
 
 function withoutActions(part: CardPart): CardPart {

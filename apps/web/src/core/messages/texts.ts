@@ -3,7 +3,7 @@ import { english as shared } from "../../text/texts.ts";
 
 export const { english, t } = catalogue({
   ...shared,
-  "card.noAnswer": "A webhook can only post, so its buttons do nothing.",
+  "card.noAnswer": "A webhook can only post, so {names} can't work here.",
   "excerpt.direct": "Direct message",
   "list.room": "Messages in {room}",
   "list.thread": "Messages in thread",

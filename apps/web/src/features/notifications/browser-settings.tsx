@@ -62,8 +62,8 @@ function SystemNotifications() {
   const ask = async () => setRefused(!(await askPermission()));
   return (
     <>
-      <div className="line">
-        <small>{t("notify.needed")}</small>
+      <div className="toggle notice">
+        <span>{t("notify.needed")}</span>
         <Button label={t("notify.allow")} onClick={ask} />
       </div>
       {isRefused && <Alert text={t("settings.notifyRefused")} />}

@@ -61,7 +61,8 @@ export const { english, t } = catalogue({
   "notify.offer": "Get notified about mentions and direct messages?",
   "notify.allow": "Turn on notifications",
   "notify.decline": "No thanks",
-  "notify.needed": "To reach you in other windows, it needs permission.",
+  "notify.needed":
+    "Your browser hasn't allowed them yet, so you are told only while Parley is in front.",
   "notify.showText": "Show message text in notifications",
 
   "push.offer": "Get notified about mentions and direct messages, even when Parley is closed?",

@@ -113,6 +113,7 @@ function nameCell(person: Listed) {
           <bdi>{personName(person)}</bdi>
         </a>
         <Addresses person={person} />
+        <small data-narrow={person.deactivated ? t("staff.deactivated") : roleName(person)} />
       </div>
     </div>
   );
