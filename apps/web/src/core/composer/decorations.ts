@@ -25,8 +25,10 @@ const known = new WeakMap<Node, readonly Format[]>();
 const AT_ONCE_MAX = 1_000;
 const PAUSE_MS = 150;
 
+type Drawn = { readonly set: DecorationSet; readonly isMoved: boolean };
+
 export function decorating(chips: Chips): Plugin {
-  const plugin: Plugin<{ set: DecorationSet; isMoved: boolean }> = new Plugin({
+  const plugin: Plugin<Drawn> = new Plugin<Drawn>({
     state: {
       init: (_, state) => ({ set: decorationsOf(state, chips), isMoved: false }),
       apply({ before, doc, mapping }, { set }, _, state) {

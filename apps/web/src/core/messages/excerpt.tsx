@@ -21,7 +21,7 @@ export function Excerpt({ message, children }: PropsWithChildren<{ readonly mess
   const other = useOtherRoom(own ? 0 : roomId);
   const room = own ?? other;
   const place = room ? placeName(room, chat.accountId) : t("search.elsewhere");
-  const peer = room && peerOf(room);
+  const peer = room ? peerOf(room) : undefined;
   const where =
     peer === undefined ? place : peer.id === authorId ? t("excerpt.direct") : `@${place}`;
   return (
