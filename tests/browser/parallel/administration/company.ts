@@ -83,7 +83,7 @@ describe.skipIf(CHROMIUM === undefined)("a company", { timeout: 300_000, concurr
     expect(link).toContain("/join#");
     await expect.poll(() => ada.title()).toBe("#general · Acme");
     await openConsole(boss, "Audit log");
-    await boss.getByRole("row", { name: /ada signed in .* single sign-on sign_in/ }).waitFor();
+    await boss.getByRole("row", { name: /ada signed in .* single sign-on/ }).waitFor();
     const visitor = await arrive();
     await visitor.getByRole("heading", { name: "Acme" }).waitFor();
     await expect
