@@ -5,7 +5,7 @@ import { partsOfButtons } from "./buttons.ts";
 import { type Draft, partOf, partWith, rowOf, span, urlOf } from "./draft.ts";
 import { lineOfMrkdwn, partsOfMrkdwn, spansOfMrkdwn } from "./mrkdwn.ts";
 import { partsOfMarkdown, partsOfRichText, spansIn } from "./rich-text.ts";
-import { type Fields, fieldsOf, isFields, listOf, textOf } from "./values.ts";
+import { type Fields, fieldsOf, isFields, listOf, parsedUrl, textOf } from "./values.ts";
 
 const {
   CARD_PART_KIND_TEXT: TEXT,
@@ -103,7 +103,9 @@ export function pictureOf(draft: Draft, picture: Fields): CardPart[] {
   const { title, alt_text, image_url, title_url, video_url, slack_file } = picture;
   const url = urlOf(image_url ?? title_url ?? video_url ?? fieldsOf(slack_file).url);
   const words = draft.text(fieldsOf(title).text) || draft.text(alt_text);
-  return partOf(TEXT, [span(words || (url && "Picture"), { url })]);
+  return partOf(TEXT, [
+    span(words || (url && `View image on ${parsedUrl(url)?.host ?? "the web"}`), { url }),
+  ]);
 }
 
 function tableOf(draft: Draft, given: unknown): CardPart[] {

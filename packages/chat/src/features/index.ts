@@ -43,6 +43,7 @@ import { IMPORTED_MESSAGES_FEATURE } from "./import-export/imported-messages.ts"
 import { IMPORTS_FEATURE } from "./import-export/imports.ts";
 import { REASSIGN_FEATURE } from "./import-export/reassign.ts";
 import { UNDO_IMPORTS_FEATURE } from "./import-export/undo.ts";
+import { DRAFTS_FEATURE } from "./messages/drafts.ts";
 import { EDITING_FEATURE } from "./messages/editing.ts";
 import { EMOJI_FEATURE } from "./messages/emoji.ts";
 import { DATES_FEATURE } from "./messages/jump-to-date.ts";
@@ -154,6 +155,7 @@ const LISTED: readonly Feature[] = [
   CONFLICTS_FEATURE,
   GUESTS_FEATURE,
   RECORDS_FEATURE,
+  DRAFTS_FEATURE,
 ];
 
 export const SWEEPER: Sweeper = sweeperOf(LISTED);

@@ -8,12 +8,14 @@ import {
   type CardRow,
   type CardSpan,
   type Ephemeral,
+  isRoomWebhook,
 } from "@parley/client/browser";
 import { createElement, Fragment, type ReactNode, useState } from "react";
-import { useChat } from "../../ui/chat-context.ts";
+import { formatList } from "../../text/locale.ts";
+import { useAccount, useChat } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
 import { withCustomEmoji } from "../../ui/emoji/shown-emoji.tsx";
-import { shortMoment } from "../../ui/format.ts";
+import { isDate, shortMoment } from "../../ui/format.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { CodeBlock } from "../../ui/markdown/code-block.tsx";
 import { Link } from "../../ui/markdown/markdown.tsx";
@@ -21,6 +23,7 @@ import { MenuPopup, useMenu } from "../../ui/menu.tsx";
 import { toastProblem } from "../../ui/toast.tsx";
 import { PersonLink } from "../people/author.tsx";
 import { Folded } from "./folded.tsx";
+import { t } from "./texts.ts";
 
 /** The message that a click names: a stored one by its `seq`, or an ephemeral one. */
 type Place = { readonly roomId: number; readonly seq?: number; readonly ephemeral?: Ephemeral };
@@ -35,15 +38,31 @@ function each<Item>(items: readonly Item[], draw: (item: Item) => ReactNode): Re
   return createElement(Fragment, null, ...items.map(draw));
 }
 
-export function CardView({ card, ...place }: Place & { readonly card: Card }) {
+export function CardView({ card, botId, ...place }: Place & { card: Card; botId?: number }) {
+  const bot = useAccount(botId ?? 0);
+  const isWebhook = isRoomWebhook(bot);
   return each(card.sections, ({ framed, colour, parts }) => (
     <div
       className={framed ? "bot-card framed" : "bot-card"}
       style={{ borderInlineStartColor: colour }}
     >
-      {each(parts, (part) => partOf(part, place))}
+      {each(parts, (part) =>
+        partOf(isWebhook || bot?.deleted ? withoutActions(part) : part, place),
+      )}
+      {isWebhook && <NoAnswer parts={parts} />}
     </div>
   ));
+}
+
+function NoAnswer({ parts }: { readonly parts: readonly CardPart[] }) {
+  const dead = parts.flatMap(({ buttons }) => buttons).filter(({ url }) => url === "");
+  if (dead.length === 0) return null;
+  const names = formatList(dead.map(({ label }) => `“${label}”`));
+  return <p className="note">{t("card.noAnswer", { names })}</p>;
+}
+
+function withoutActions(part: CardPart): CardPart {
+  return { ...part, buttons: part.buttons.map((one) => ({ ...one, action: "", choices: [] })) };
 }
 
 function partOf({ kind, spans, rows, buttons }: CardPart, place: Place): ReactNode {
@@ -96,8 +115,7 @@ function spanOf({ text, bold, italic, struck, code, url, accountId, atMs }: Card
   const styles = [code && "code", bold && "strong", italic && "em", struck && "del"];
   const styled = styles.reduce<ReactNode>(
     (inside, tag) => (tag ? createElement(tag, null, inside) : inside),
-    // A later time would throw.
-    atMs > 0 && atMs <= 8.64e15 ? shortMoment(atMs) : code ? text : withCustomEmoji(text),
+    atMs > 0 && isDate(atMs) ? shortMoment(atMs) : code ? text : withCustomEmoji(text),
   );
   return url === "" ? styled : <Link url={url}>{styled}</Link>;
 }
@@ -143,7 +161,8 @@ function ButtonView({ button, place }: { readonly button: CardButton; readonly p
     await client.call("click", { ...place, action: chosen.action }).catch(toastProblem);
     setIsBusy(false);
   };
-  const className = BUTTON_CLASSES[button.style];
+  const className =
+    action === "" && choices.length === 0 ? undefined : BUTTON_CLASSES[button.style];
   if (url !== "") return <Link url={url}>{label}</Link>;
   const isMenu = choices.length > 0;
   const acts = isMenu ? menu.button : { disabled: action === "", onClick: () => click(button) };

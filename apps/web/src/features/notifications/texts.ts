@@ -20,6 +20,7 @@ export const { english, t } = catalogue({
     "Notifications are blocked. Allow them in your browser's site settings.",
   "settings.quiet": "Do not disturb",
   "settings.quietOff": "Off",
+  "settings.quietHalfHour": "For 30 minutes",
   "settings.quietHour": "For 1 hour",
   "settings.quietMorning": "Until tomorrow morning",
   "settings.quietAlways": "Until I turn it off",
@@ -41,6 +42,12 @@ export const { english, t } = catalogue({
   "keywords.long": "A keyword is too long. Separate them with commas.",
   "keywords.many": "You can have up to {count} keywords.",
 
+  "away.menu": "Availability",
+  "away.begin": "Set yourself as away",
+  "away.end": "Set yourself as active",
+  "away.shown": "Others see you as away",
+
+  "days.label": "Quiet all day on",
   "hours.label": "Quiet hours",
   "hours.from": "Every day from",
   "hours.until": "Until",
@@ -54,7 +61,8 @@ export const { english, t } = catalogue({
   "notify.offer": "Get notified about mentions and direct messages?",
   "notify.allow": "Turn on notifications",
   "notify.decline": "No thanks",
-  "notify.needed": "Your browser needs permission.",
+  "notify.needed":
+    "Your browser hasn't allowed them yet, so you are told only while Parley is in front.",
   "notify.showText": "Show message text in notifications",
 
   "push.offer": "Get notified about mentions and direct messages, even when Parley is closed?",
