@@ -107,7 +107,7 @@ export function appTests(scene: Scene): void {
     await expect.poll(() => seen[1]).toMatchObject({ id: ephemeral?.id, body: "" });
   });
 
-  test("an event that is not acknowledged comes again, until the token is revoked", async () => {
+  test("an event that is not acknowledged holds up no other, and comes again until the token is revoked", async () => {
     const { ann } = scene;
     const bot = await withBot(ann, scene.server.http);
     const { url = "" } = await bot.webWith(bot.appToken).apps.connections.open();
@@ -117,7 +117,10 @@ export function appTests(scene: Scene): void {
     socket.on("message", (data) => frames.push(JSON.parse(String(data))));
     for (const text of ["one", "two"]) await ann.send(bot.roomId, text);
     const one = (retry_attempt: number) => ({ retry_attempt, payload: { event: { text: "one" } } });
-    await expect.poll(() => frames).toMatchObject([{ type: "hello" }, one(0), one(1)]);
+    const two = { retry_attempt: 0, payload: { event: { text: "two" } } };
+    await expect
+      .poll(() => frames.slice(0, 4))
+      .toMatchObject([{ type: "hello" }, one(0), two, one(1)]);
     const listed = (await ann.call("listBots")).bots.find(
       ({ account }) => account?.id === bot.account.id,
     );

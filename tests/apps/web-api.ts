@@ -176,7 +176,7 @@ export function webApiTests(scene: Scene): void {
       invalid_auth: () => webWith(ann.token).auth.test(),
       not_allowed_token_type: () => webWith(bot.appToken).users.list({}),
       missing_scope: () => webWith(writer).conversations.history({ channel }),
-      unknown_method: () => web.apiCall("views.open"),
+      unknown_method: () => web.apiCall("rtm.connect"),
       no_text: () => web.chat.postMessage({ channel, text: " " }),
       thread_not_found: () => web.chat.postMessage({ channel, text: "a", thread_ts: "1.2" }),
       cant_update_message: () => web.chat.update({ channel, ts, text: "mine" }),
@@ -187,6 +187,12 @@ export function webApiTests(scene: Scene): void {
       request_too_large: () => web.chat.postMessage({ channel, text: "a".repeat(2 ** 21) }),
     };
     for (const [word, call] of Object.entries(refusals)) expect(await wordOf(call())).toBe(word);
+    const listed = (await ann.call("listBots")).bots.find(
+      (it) => it.account?.id === bot.account.id,
+    );
+    expect(listed?.failures?.failures).toContainEqual(
+      expect.objectContaining({ what: "rtm.connect", error: "unknown_method" }),
+    );
     expect(await wordOf(webWith(bot.hookPath.slice(7)).auth.test())).toBe("invalid_auth");
     const byQuery = await fetch(`${server.http}/api/auth.test?token=${bot.token}`);
     expect(await byQuery.json()).toMatchObject({ ok: true, user: bot.name });

@@ -2,6 +2,7 @@
 // or after its read. The service's `Dispatcher` provides it.
 import type {
   Account,
+  AppFailure,
   Command,
   Consistency,
   Dependency,
@@ -76,6 +77,8 @@ export interface Apps {
   call(interaction: Interaction): Promise<boolean>;
   /** Sends it to its reader's sessions on all nodes. */
   show(ephemeral: Ephemeral): void;
+  /** As far as this node has heard, newest first. */
+  failuresOf(botId: number): AppFailure[];
 }
 
 /** How this node lets people register and sign in. */

@@ -52,6 +52,7 @@ const dueAtMs = fc.constantFrom(START_MS, START_MS + 500, START_MS + HOUR_MS, 0)
 const laterId = fc.oneof({ weight: 6, arbitrary: fc.integer({ min: 31, max: 33 }) }, someId);
 
 /** Mostly what the prologue has made last: a bot, its token and a message with a link. */
+const eventNumber = fc.integer({ min: 3_400, max: 4_000 });
 const botId = fc.oneof({ weight: 6, arbitrary: fc.integer({ min: 34, max: 40 }) }, someId);
 /** None, one with a sender, and one that is cut off. */
 const card = fc.constantFrom([], [10, 1, 97], [10, 9]).map((bytes) => Uint8Array.from(bytes));
@@ -398,12 +399,18 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     commands: fc.constantFrom(undefined, { commands: [{ name: "go", about: "" }] }),
     requestUrl: fc.constantFrom(undefined, "", "https://a.test/"),
     signingSecret: fc.constantFrom("", "s".repeat(22)),
+    strictOrder: fc.constantFrom(undefined, true, false),
   }),
   op1("deleteBot", { botId, requestId: fc.constant("") }),
   op1("adoptBot", { botId, requestId: fc.constant("") }),
   op1("keepWebhook", { tokenId: botId, requestId: fc.constant("") }),
   op1("connectApp", {}),
-  op1("acknowledgeAppEvents", { botId, number: fc.integer({ min: 3_400, max: 4_000 }) }),
+  op1("acknowledgeAppEvents", {
+    botId,
+    number: fc.oneof(fc.constant(0), eventNumber),
+    settled: fc.array(eventNumber, { maxLength: 3 }),
+    ignored: fc.array(eventNumber, { maxLength: 1 }),
+  }),
   op1("post", {
     roomId,
     body: text("beep"),

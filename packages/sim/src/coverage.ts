@@ -205,6 +205,7 @@ export const COVERAGE = [
   "last-pushes",
   "app-events",
   "app-events-repeated",
+  "app-events-ignored",
   "later-sent",
   "later-edited",
   "later-kept",

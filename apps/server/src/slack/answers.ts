@@ -75,16 +75,31 @@ async function runMethod(exchange: Exchange, parts: SlackParts): Promise<Fields>
   const { method: name = "" } = exchange.params;
   const method = METHODS.get(name);
   if (name === "api.test") return {};
-  if (method === undefined) throw new SlackError("unknown_method");
   const args = await argumentsOf(exchange, "invalid_arguments");
   const token = bearerOf(exchange.request) || textOf(args.token).trim();
-  if (token === "") throw new SlackError("not_authed");
+  if (token === "") throw new SlackError(method ? "not_authed" : "unknown_method");
   const kind = token.startsWith("xapp-") ? APP : API;
   const bot = await botWith(token, kind, exchange, parts);
-  if (kind !== (name === OPEN_CONNECTION ? APP : API) && name !== "auth.test") {
-    throw new SlackError("not_allowed_token_type");
+  return await noting(bot, /^[\w.]{1,64}$/.test(name) ? name : "call", async () => {
+    if (method === undefined) throw new SlackError("unknown_method");
+    if (kind !== (name === OPEN_CONNECTION ? APP : API) && name !== "auth.test") {
+      throw new SlackError("not_allowed_token_type");
+    }
+    return await method({ ...bot, args, idempotencyKey: keyOf(exchange) });
+  });
+}
+
+/** Shows a refusal to those who manage the bot. Its sentence may name what they must not see. */
+async function noting<T>({ bots, caller }: Bot, what: string, work: () => Promise<T>): Promise<T> {
+  try {
+    return await work();
+  } catch (cause) {
+    const refusal = slackErrorOf(cause);
+    const { word, message } = refusal;
+    const error = word === "missing_scope" ? `${word}: ${message}` : word;
+    bots.noteFailure(caller.identity.accountId, what, error);
+    throw refusal;
   }
-  return await method({ ...bot, args, idempotencyKey: keyOf(exchange) });
 }
 
 export function webhook(exchange: Exchange, parts: SlackParts): Promise<void> {
@@ -105,7 +120,8 @@ export function response(exchange: Exchange, parts: SlackParts): Promise<void> {
   const answer = async () => {
     const args = await argumentsOf(exchange, "invalid_payload");
     const { ticket, bot } = await holderOf("responses", exchange, parts);
-    await respond({ ...bot, args, idempotencyKey: keyOf(exchange) }, ticket);
+    const call = { ...bot, args, idempotencyKey: keyOf(exchange) };
+    await noting(bot, "response_url", () => respond(call, ticket));
   };
   return inWords(exchange, answer());
 }

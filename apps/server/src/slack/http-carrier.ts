@@ -46,13 +46,14 @@ export class HttpCarrier implements Omit<Carrier, "end"> {
       const fields = kind === "interactive" ? { payload: JSON.stringify(payload) } : payload;
       return await this.#post(FORM, String(new URLSearchParams(fields as Record<string, string>)));
     }
-    if (!this.#isVerified) await this.#verify();
+    if (!this.#isVerified) await this.probe();
     const retry = { "x-slack-retry-num": String(retries), "x-slack-retry-reason": "http_error" };
     return await this.#post("application/json", JSON.stringify(payload), retries > 0 ? retry : {});
   }
 
   /** No event goes to an address that doesn't expect any. */
-  async #verify(): Promise<void> {
+  async probe(): Promise<void> {
+    this.#isVerified = false;
     const challenge = randomUUID();
     const asked = JSON.stringify({ type: "url_verification", challenge });
     const answer = await this.#post("application/json", asked);

@@ -46,6 +46,7 @@ async function linksFor(turn: Turn, host: ChatJobHost, { networks, origin }: Opt
     const carrier = new HttpCarrier(bot, allowance, { count: (it) => turn.count(it), warn });
     const receiver = receiverOf(bots, botId, origin(), {
       carry: (kind, payload, retries) => carrier.carry(kind, payload, retries),
+      probe: () => carrier.probe(),
       end: () => links.delete(botId),
     });
     links.set(botId, { bot, link: bots.link(bots.answering(botId), SINCE, receiver) });

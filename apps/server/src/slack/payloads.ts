@@ -11,15 +11,17 @@ import { channelTypeOf, idOf, TEAM_ID, tsOf } from "./ids.ts";
 import { authorOf, escaped, messageOf, secondsOf, textOf } from "./objects.ts";
 import { urlWith } from "./tickets.ts";
 
-/** One happening is one event, except that a mention is two. */
+/** One, except for a mention from before 0.4.0, which is two. */
 export function payloadsOfEvent(bot: Bot, happening: AppEvent): Fields[] {
   const { accountId } = bot.caller.identity;
   const authorization = { team_id: TEAM_ID, user_id: idOf("U", accountId), is_bot: true };
-  const { number, revision } = happening;
+  const { number, revision, part } = happening;
   // After a restore the numbers repeat, but revisions don't. Older events keep the ids they had.
   const isRestored = revision >= firstRestoredRevision(bot.bots.accessCache);
   const serial = number.toString(36) + (isRestored ? `r${revision.toString(36)}` : "");
-  return eventsOf(bot, happening).map((event, at) => ({
+  const all = eventsOf(bot, happening);
+  const events = part === 0 ? all : all.slice(part - 1, part);
+  return events.map((event, at) => ({
     type: "event_callback",
     team_id: TEAM_ID,
     api_app_id: idOf("A", accountId),

@@ -12,6 +12,7 @@ export type Kind = "events_api" | "slash_commands" | "interactive";
 export interface Carrier {
   /** Resolves with what the app has said in its acknowledgement. */
   carry(kind: Kind, payload: Fields, retries: number, signal: AbortSignal): Promise<Fields>;
+  probe(signal: AbortSignal): Promise<void>;
   end(error: ParleyError): void;
 }
 
@@ -26,7 +27,7 @@ export function receiverOf(
     const deadlineMs = bots.clock.monotonicMs() + LIMITS.appAnswerMsMax;
     return { bots, origin, caller: { identity, remote: "", deadlineMs } };
   };
-  /** So that a mention's retry doesn't repeat the half that was acknowledged. */
+  /** So that the retry of a mention from before 0.4.0 doesn't repeat its acknowledged half. */
   let acknowledgedId: unknown;
   return {
     async event(event, retries, signal) {
@@ -42,6 +43,7 @@ export function receiverOf(
       const args = await to.carry(kind, await payloadOfInteraction(bot(), interaction), 0, signal);
       if (kind === "slash_commands") await respond({ ...bot(), args }, interaction, true);
     },
+    probe: (signal) => to.probe(signal),
     end: (error) => to.end(error),
   };
 }

@@ -1,6 +1,7 @@
 // Socket Mode: the app connects to any node, and gets its events there. The address is the only
 // credential, since Slack's clients send an `Origin` and a `Host` that no browser would.
 import { randomUUID } from "node:crypto";
+import { once } from "node:events";
 import type { Caller } from "@parley/chat";
 import type { BotGateway } from "@parley/chat/service";
 import { type Fields, isFields, textOf } from "@parley/slack/values";
@@ -59,6 +60,11 @@ class SocketCarrier implements Carrier {
     this.#socket.send(JSON.stringify({ ...envelope, ...retry, payload }));
     signal.addEventListener("abort", () => this.#waiting.delete(id));
     return new Promise((resolve) => this.#waiting.set(id, resolve));
+  }
+
+  async probe(signal: AbortSignal): Promise<void> {
+    this.#socket.ping();
+    await once(this.#socket, "pong", { signal });
   }
 
   /** Slack's clients connect again when they are told to disconnect. */

@@ -1,25 +1,37 @@
-// One app's connection to this node. It hands over the app's events in their order, each until it
-// is acknowledged, and moves the replicated cursor behind them. A link that takes over repeats
-// only those whose acknowledgement had not reached the log.
+// One app's connection to this node. It hands over the app's events in their order. One that a
+// running app ignores is retried on the side, while those of an app that is away wait for it. A
+// link that takes over repeats only those whose acknowledgement had not reached the log.
 import { type Interaction, LIMITS, type ParleyError } from "@parley/protocol";
-import { type Actor, NOBODY } from "../actor.ts";
+import type { Actor } from "../actor.ts";
 import type { Dependencies } from "../asked-node.ts";
-import { commandOf } from "../commands.ts";
 import { type AppEvent, LAST_APP_EVENTS, waitingAppEvents } from "../features/apps/index.ts";
+import { CACHED_BOTS } from "../features/identity/index.ts";
 import { askStore } from "../operation.ts";
+import { AppCursor } from "./app-cursor.ts";
 import type { ChatReads, Clock, Timer } from "./ports.ts";
 import type { Replica } from "./replica.ts";
 
-/** Before an event is tried again. The last one repeats. */
+/** Before an app that is away is tried again. The last one repeats. */
 const PAUSES_MS = [1_000, 2_000, 5_000, 10_000, 30_000];
-const QUORUM_MS_MAX = 5_000;
-const RECORD_RETRY_MS = 500;
+/** Before each further try of an event that a running app has not acknowledged. */
+const RETRIES_MS = [1_000, 5_000, 30_000];
+/** Beyond so many that wait for a retry, an event gets none (P11). */
+const RETRYING_MAX = 1_000;
+/** How long the next event waits for the answer to this one, so that a backlog floods no app. */
+const PATIENCE_MS = 1_000;
+/** The same, while the app ignores events. It also bounds how many are under way. */
+const HURRIED_MS = 20;
+
+const CHECK = "Check the app and its log.";
+const BLOCKED = "With its strict order, later events wait; see `parley bot update --order`.";
 
 /** An edge's side of a link. The signal tells it that nobody waits for the answer any more. */
 export interface AppReceiver {
   /** Resolves once the app has acknowledged it. `retries` counts this link's earlier tries. */
   event(event: AppEvent, retries: number, signal: AbortSignal): Promise<void>;
   interaction(interaction: Interaction, signal: AbortSignal): Promise<void>;
+  /** Resolves once the app has shown that it is running. */
+  probe(signal: AbortSignal): Promise<void>;
   /** The node has ended the link. */
   end(error: ParleyError): void;
 }
@@ -35,6 +47,7 @@ export interface LinkOwner {
   /** Whether no other link of this app, on any node, is newer. */
   isNewest(link: AppLink): boolean;
   onClosed(link: AppLink): void;
+  noteFailure(botId: number, what: string, error: string): void;
 }
 
 export class AppLink {
@@ -44,17 +57,21 @@ export class AppLink {
   readonly #parts: LinkParts;
   readonly #owner: LinkOwner;
   readonly #receiver: AppReceiver;
+  readonly #cursor: AppCursor;
   /** What waits for the app's answer. */
   readonly #unanswered = new Set<AbortController>();
-  /** The number up to which nothing is left to deliver. */
+  readonly #underWay = new Set<Promise<void>>();
+  /** By event, its tries so far. These go before any new one. */
+  readonly #held = new Map<number, number>();
+  readonly #retrying = new Set<Timer>();
+  /** The number up to which every event has had its first try. */
   #position = 0;
-  /** The newest acknowledged number, until the log has it. */
-  #unrecorded = 0;
-  #retries = 0;
+  #pauses = 0;
+  #isAway = false;
   #isBusy = false;
-  #isRecording = false;
   #isClosed = false;
   #pause: Timer | undefined;
+  #probing: Promise<boolean> | undefined;
 
   constructor(parts: LinkParts, owner: LinkOwner, actor: Actor, since: number, to: AppReceiver) {
     this.#parts = parts;
@@ -62,30 +79,32 @@ export class AppLink {
     this.actor = actor;
     this.since = since;
     this.#receiver = to;
+    this.#cursor = new AppCursor(parts, actor.accountId);
   }
 
   /** Delivers what waits, unless that is under way or another link's to do. It is cheap. */
   wake(): void {
     const last = LAST_APP_EVENTS.in(this.#parts.replica.accessCache).get(this.actor.accountId) ?? 0;
-    if (this.#isBusy || last <= this.#position || !this.#mayDeliver()) return;
+    const isDone = last <= this.#position && this.#held.size === 0;
+    if (this.#isBusy || isDone || !this.#mayDeliver()) return;
     this.#isBusy = true;
     const goOn = () => {
       this.#isBusy = false;
       this.wake();
     };
-    this.#deliverPage(last).then(goOn, () => {
-      if (this.#isClosed) return;
-      const pauseMs = PAUSES_MS[Math.min(this.#retries++, PAUSES_MS.length - 1)] ?? 0;
-      this.#pause = this.#parts.clock.after(pauseMs, goOn);
-    });
+    const pause = (then: () => void) => {
+      const pauseMs = PAUSES_MS[Math.min(this.#pauses++, PAUSES_MS.length - 1)] ?? 0;
+      if (!this.#isClosed) this.#pause = this.#parts.clock.after(pauseMs, then);
+    };
+    if (this.#isAway) pause(() => void this.#lookForApp().then(goOn));
+    else this.#deliverSome(last).then(goOn, () => pause(goOn));
   }
 
   /** Resolves with whether the app has acknowledged it in time. */
-  call(interaction: Interaction): Promise<boolean> {
-    return this.#answered((signal) => this.#receiver.interaction(interaction, signal)).then(
-      () => true,
-      () => false,
-    );
+  async call(interaction: Interaction): Promise<boolean> {
+    const problem = await this.#ask((signal) => this.#receiver.interaction(interaction, signal));
+    this.#report(interaction.command === "" ? "interaction" : "command", problem, CHECK);
+    return problem === undefined;
   }
 
   /** With an error, the receiver is told. */
@@ -93,31 +112,129 @@ export class AppLink {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#pause?.cancel();
+    this.#cursor.close();
+    for (const timer of this.#retrying) timer.cancel();
     for (const waiting of this.#unanswered) waiting.abort();
     this.#owner.onClosed(this);
     if (error !== undefined) this.#receiver.end(error);
+  }
+
+  get #isStrict(): boolean {
+    return !CACHED_BOTS.in(this.#parts.replica.accessCache).get(this.actor.accountId)?.skipsIgnored;
   }
 
   #mayDeliver(): boolean {
     return !this.#isClosed && this.#owner.isNewest(this);
   }
 
-  /** A retry reads the page again, since a message may have been deleted meanwhile. */
-  async #deliverPage(last: number): Promise<void> {
-    const question = { accountId: this.actor.accountId, afterNumber: this.#position };
-    const page = await askStore(this.#parts.chatStore, waitingAppEvents, question);
-    for (const event of page.events) {
-      if (!this.#mayDeliver()) return;
-      await this.#answered((signal) => this.#receiver.event(event, this.#retries, signal));
-      this.#retries = 0;
-      this.#advance(event.number);
-    }
-    // Without a row, everything up to `last` is acknowledged or dropped.
-    if (page.upToNumber === 0) this.#position = last;
-    else this.#advance(page.upToNumber);
+  async #lookForApp(): Promise<void> {
+    // Whatever else the outage has hit must be held first, or it would lose its place.
+    await Promise.all(this.#underWay);
+    this.#isAway = !this.#isStrict && !(await this.#isRunning());
   }
 
-  #answered(ask: (signal: AbortSignal) => Promise<void>): Promise<void> {
+  async #deliverSome(last: number): Promise<void> {
+    if (this.#held.size > 0) {
+      const number = Math.min(...this.#held.keys());
+      const [event, tries = 0] = [await this.#reread(number), this.#held.get(number)];
+      if (!this.#mayDeliver()) return;
+      this.#held.delete(number);
+      if (event !== undefined) await this.#pace(this.#try(event, tries));
+      return;
+    }
+    const question = { accountId: this.actor.accountId, afterNumber: this.#position };
+    const page = await askStore(this.#parts.chatStore, waitingAppEvents, question);
+    // Without a row, everything up to `last` is acknowledged or dropped.
+    if (page.length === 0) this.#position = last;
+    for (const { number, event } of page) {
+      if (!this.#mayDeliver() || this.#held.size > 0) return;
+      this.#position = number;
+      if (event === undefined) this.#cursor.note(number, "settled");
+      else await this.#pace(this.#try(event, 0));
+    }
+  }
+
+  /** A retry reads its event again, since the message may have been deleted meanwhile. */
+  async #reread(number: number): Promise<AppEvent | undefined> {
+    const question = { accountId: this.actor.accountId, afterNumber: number - 1, count: 1 };
+    const [found] = await askStore(this.#parts.chatStore, waitingAppEvents, question);
+    if (found?.number !== number) return undefined;
+    if (found.event === undefined) this.#cursor.note(number, "settled");
+    return found.event;
+  }
+
+  /** Resolves when the next event may go. */
+  #pace(tried: Promise<void>): Promise<void> {
+    if (this.#isStrict) return tried;
+    return new Promise((resolve) => {
+      const waitMs = this.#retrying.size > 0 ? HURRIED_MS : PATIENCE_MS;
+      const timer = this.#parts.clock.after(waitMs, resolve);
+      void tried.then(resolve).then(() => timer.cancel());
+    });
+  }
+
+  /** Never rejects. */
+  #try(event: AppEvent, tries: number): Promise<void> {
+    const tried = this.#ask((signal) => this.#receiver.event(event, tries, signal))
+      .then((problem) => this.#conclude(event.number, tries, problem))
+      .finally(() => this.#underWay.delete(tried));
+    this.#underWay.add(tried);
+    return tried;
+  }
+
+  async #conclude(number: number, tries: number, problem: string | undefined): Promise<void> {
+    if (problem === undefined) {
+      this.#pauses = 0;
+      this.#cursor.note(number, "settled");
+      this.#report("event", undefined, CHECK);
+      return;
+    }
+    const isRunning = !this.#isClosed && !this.#isStrict && (await this.#isRunning());
+    if (this.#isClosed) return;
+    const waitMs = RETRIES_MS[tries];
+    if (!isRunning) {
+      this.#report("event", problem, this.#isStrict ? `${CHECK} ${BLOCKED}` : CHECK);
+      this.#isAway = true;
+      this.#hold(number, tries + 1);
+    } else if (waitMs !== undefined && this.#retrying.size < RETRYING_MAX) {
+      const timer = this.#parts.clock.after(waitMs, () => {
+        void this.#retry(number, tries + 1).finally(() => this.#retrying.delete(timer));
+      });
+      this.#retrying.add(timer);
+    } else {
+      this.#cursor.note(number, "ignored");
+      this.#owner.noteFailure(this.actor.accountId, "event", `given up, because ${problem}`);
+    }
+  }
+
+  async #retry(number: number, tries: number): Promise<void> {
+    try {
+      const event = await this.#reread(number);
+      if (event === undefined) return;
+      if (this.#mayDeliver() && !this.#isAway) return await this.#try(event, tries);
+    } catch {
+      // The read is repeated with those that are held.
+    }
+    this.#hold(number, tries);
+  }
+
+  #hold(number: number, tries: number): void {
+    this.#held.set(number, tries);
+    this.wake();
+  }
+
+  /** Events that fail together share one probe. */
+  #isRunning(): Promise<boolean> {
+    this.#probing ??= this.#ask((signal) => this.#receiver.probe(signal)).then((problem) => {
+      this.#probing = undefined;
+      if (problem === undefined) this.#report("event", undefined, CHECK);
+      return problem === undefined;
+    });
+    return this.#probing;
+  }
+
+  /** Resolves with what went wrong, or with nothing. */
+  #ask(ask: (signal: AbortSignal) => Promise<void>): Promise<string | undefined> {
     const waiting = new AbortController();
     const timer = this.#parts.clock.after(LIMITS.appAnswerMsMax, () => waiting.abort());
     this.#unanswered.add(waiting);
@@ -125,51 +242,24 @@ export class AppLink {
       waiting.signal.addEventListener("abort", reject);
       ask(waiting.signal).then(resolve, reject);
     });
-    const record = (problem?: string) =>
-      this.#isClosed || this.#parts.dependencies?.record("app", { problem }, this.actor.accountId);
-    answer.then(
-      () => record(),
-      (cause: unknown) => record(problemOf(cause)),
-    );
-    return answer.finally(() => {
-      timer.cancel();
-      this.#unanswered.delete(waiting);
-    });
+    return answer
+      .then(() => undefined, problemOf)
+      .finally(() => {
+        timer.cancel();
+        this.#unanswered.delete(waiting);
+      });
   }
 
-  #advance(number: number): void {
-    if (number === this.#position) return;
-    this.#position = number;
-    this.#unrecorded = number;
-    this.#record();
-  }
-
-  /** One command is in flight at a time. What is acknowledged meanwhile shares the next. */
-  #record(): void {
-    const { replica, clock } = this.#parts;
-    const number = this.#unrecorded;
-    if (this.#isRecording || number === 0) return;
-    this.#isRecording = true;
-    const goOn = () => {
-      this.#isRecording = false;
-      this.#record();
-    };
-    const draft = { botId: this.actor.accountId, number };
-    replica.propose(commandOf("acknowledgeAppEvents", draft, NOBODY), {
-      deadlineMs: clock.monotonicMs() + QUORUM_MS_MAX,
-      onApplied: () => {
-        if (this.#unrecorded === number) this.#unrecorded = 0;
-        goOn();
-      },
-      onFailed: () => {
-        if (!this.#isClosed) clock.after(RECORD_RETRY_MS, goOn);
-      },
-    });
+  #report(what: string, why: string | undefined, advice: string): void {
+    if (this.#isClosed) return;
+    const { accountId } = this.actor;
+    const problem = why && `The app did not acknowledge a delivery: ${why}. ${advice}`;
+    this.#parts.dependencies?.record("app", { problem }, accountId);
+    if (why !== undefined) this.#owner.noteFailure(accountId, what, why);
   }
 }
 
 function problemOf(cause: unknown): string {
   const late = `it did not answer within ${LIMITS.appAnswerMsMax / 1_000} s`;
-  const why = cause instanceof Error && cause.name !== "TimeoutError" ? cause.message : late;
-  return `The app did not acknowledge a delivery: ${why}. Check the app and its log.`;
+  return (cause instanceof Error && cause.name !== "TimeoutError" && cause.message) || late;
 }

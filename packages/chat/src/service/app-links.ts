@@ -2,6 +2,7 @@
 // newest gets the events, commands and clicks. Nodes gossip their links, so an older one takes over
 // when a newer one's node falls silent. For a moment two may deliver, which only repeats events.
 import {
+  type AppFailure,
   type AppSignal,
   type Ephemeral,
   type Interaction,
@@ -11,6 +12,7 @@ import {
 import type { Apps, Identity } from "../asked-node.ts";
 import { denied, signInEnded } from "../checks.ts";
 import { CountMap, SetMap } from "../collections.ts";
+import { AppFailures } from "./app-failures.ts";
 import { AppLink, type AppReceiver, type LinkOwner, type LinkParts } from "./app-link.ts";
 import type { Authentication } from "./authentication.ts";
 import type { FanOut } from "./fan-out.ts";
@@ -56,6 +58,7 @@ export class AppLinks implements Apps, LinkOwner {
   readonly #relayed = new Map<number, (isAcknowledged: boolean) => void>();
   /** By account and request id, so that a retry doesn't reach the app again. */
   readonly #outcomes = new BoundedTable<string, Promise<boolean>>(REMEMBERED_CALLS_MAX);
+  readonly #failures = new AppFailures();
   #nextCallId = 1;
   #timer: Timer | undefined;
 
@@ -121,6 +124,16 @@ export class AppLinks implements Apps, LinkOwner {
     this.#parts.replica.tellApps({ signal: { $case: "ephemeral", value: ephemeral } });
   }
 
+  noteFailure(botId: number, what: string, error: string): void {
+    const { replica, clock } = this.#parts;
+    const failure = this.#failures.note(botId, { what, error, atMs: Math.floor(clock.wallMs()) });
+    if (failure) replica.tellApps({ signal: { $case: "failed", value: { botId, failure } } });
+  }
+
+  failuresOf(botId: number): AppFailure[] {
+    return this.#failures.of(botId);
+  }
+
   /** A link of this node, or the id of the peer that has it. */
   #newest(botId: number): AppLink | number | undefined {
     const { clock, nodeId } = this.#parts;
@@ -173,6 +186,9 @@ export class AppLinks implements Apps, LinkOwner {
     if (signal?.$case === "ephemeral") this.#showHere(signal.value);
     else if (signal?.$case === "outcome") {
       this.#relayed.get(signal.value.id)?.(signal.value.acknowledged);
+    } else if (signal?.$case === "failed") {
+      const { botId, failure } = signal.value;
+      if (failure !== undefined) this.#failures.note(botId, failure);
     } else if (signal?.$case === "links") {
       const since = new Map(signal.value.links.map((link) => [link.botId, link.since]));
       if (since.size === 0) this.#heard.delete(peerId);

@@ -15,7 +15,13 @@ const SEAL_OF_0_3_0 = "26d4095574fd8043528cc6569ac6a994826dbf11ebf77d319fd31436b
 
 function nodeAt(stateVersion: number): Authentication {
   const accessCache = new AccessCache();
-  const bot = { sealKey: hexOf(KEY), commands: [], requestUrl: "", signingSecret: "" };
+  const bot = {
+    sealKey: hexOf(KEY),
+    commands: [],
+    requestUrl: "",
+    signingSecret: "",
+    skipsIgnored: false,
+  };
   accessCache.advance(1, [
     { kind: "state-version", stateVersion },
     CACHED_BOTS.change(BOT_ID, bot),

@@ -120,6 +120,11 @@ export class BotGateway {
     return this.#apps.open(identity, since, receiver);
   }
 
+  /** For those who manage the bot. Neither text may quote a message or name a room. */
+  noteFailure(botId: number, what: string, error: string): void {
+    this.#apps.noteFailure(botId, what, error);
+  }
+
   async #counted<T>(work: () => Promise<T>): Promise<T> {
     try {
       this.#checkServing();

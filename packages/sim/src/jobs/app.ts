@@ -1,5 +1,7 @@
 // A bot's app. Every few seconds it connects to some node, and may leave its old link open. It is
-// slow or silent now and then, and its links die with their nodes.
+// slow or silent now and then, and its links die with their nodes. Unless its order is strict, it
+// also ignores some events for good.
+import { CACHED_BOTS } from "@parley/chat/identity";
 import type { AppLink, AppReceiver } from "@parley/chat/service";
 import { sleep } from "@parley/cluster";
 import type { ChatJobHost } from "@parley/node/jobs";
@@ -10,6 +12,9 @@ import type { Prng } from "../world/prng.ts";
 const STAY_US_MEAN = 3_000_000;
 const CONNECT_MS_MAX = 4_000;
 const ANSWERS = { quick: 85, slow: 8, unheard: 4, lost: 3 };
+/** It ignores the events whose revision this divides. */
+const IGNORED_EVERY = 7;
+const AWAY_CHANCE = 0.2;
 
 export class App {
   /** Empty until its bot is set up. */
@@ -53,19 +58,27 @@ export class App {
     const identity = await bots.identify(this.token, BotTokenKind.BOT_TOKEN_KIND_APP, caller);
     const since = await bots.announceApp({ ...caller, identity });
     if (this.#isStopped) return;
-    this.#links.push({ host, link: bots.link(identity, since, this.#receiver(host, since)) });
+    const isStrict = !CACHED_BOTS.in(host.accessCache).get(identity.accountId)?.skipsIgnored;
+    const receiver = this.#receiver(host, since, isStrict);
+    this.#links.push({ host, link: bots.link(identity, since, receiver) });
   }
 
-  #receiver({ clock }: ChatJobHost, since: number): AppReceiver {
+  #receiver({ clock }: ChatJobHost, since: number, isStrict: boolean): AppReceiver {
     const random = this.#random;
     return {
       event: async (event) => {
+        const isIgnored = !isStrict && event.revision % IGNORED_EVERY === 0;
+        this.#checker.onOffered(event, isIgnored);
+        if (isIgnored) throw new Error("it is ignored");
         const answer = this.isCalm ? "quick" : random.weighted(ANSWERS);
-        if (answer !== "unheard") this.#checker.onHandled(event, since);
+        if (answer !== "unheard") this.#checker.onHandled(event, since, isStrict);
         if (answer === "unheard" || answer === "lost") await new Promise(() => {});
         await sleep(clock, answer === "slow" ? random.between(500, 2_500) : random.between(1, 20));
       },
       interaction: async () => {},
+      probe: async () => {
+        if (!this.isCalm && random.chance(AWAY_CHANCE)) await new Promise(() => {});
+      },
       end: () => {},
     };
   }

@@ -19,11 +19,19 @@ export const JOB_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: APP_LINK,
-        search: "if (!this.#mayDeliver()) return;\n      await",
-        replacement: "this.#advance(event.number);\n      await",
+        search: 'if (event === undefined) this.#cursor.note(number, "settled");\n      else await',
+        replacement: 'this.#cursor.note(number, "settled");\n      if (event) await',
       },
     ],
     caughtBy: ["apps: in order", "apps: at least once"],
+    seedsMax: 4,
+    worlds: FAILOVERS,
+  },
+  {
+    name: "app-event-not-retried",
+    what: "an event that an app has missed once is given up",
+    edits: [{ file: APP_LINK, search: "RETRIES_MS[tries]", replacement: "RETRIES_MS[tries + 3]" }],
+    caughtBy: ["apps: retried before it is given up"],
     seedsMax: 4,
     worlds: FAILOVERS,
   },
@@ -33,7 +41,7 @@ export const JOB_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/chat/src/features/apps/app-events.ts",
-        search: "db.delete(EVENTS, db.all(UP_TO, botId, number));",
+        search: "remove(context, botId, rowsOf(settled));",
         replacement: "",
       },
     ],

@@ -7,6 +7,8 @@ import type { Visitor } from "./visitor.ts";
 const ACCOUNT = { username: "keeper", password: "the password of a keeper" };
 const BOT = "robot";
 const SECRET = "the-secret-of-a-robot-0";
+/** A bot that is made before the upgrade has the strict order anyway. */
+const STRICT_CHANCE = 0.3;
 
 export interface BotKeeperParts {
   readonly visitor: Visitor;
@@ -49,8 +51,8 @@ export class BotKeeper {
   }
 
   async #createBot(): Promise<void> {
-    const { visitor, ownerToken } = this.#parts;
-    const asOwner = <N extends "createBot" | "createBotToken">(
+    const { visitor, random, ownerToken } = this.#parts;
+    const asOwner = <N extends "createBot" | "createBotToken" | "updateBot">(
       name: N,
       fields: Parameters<typeof visitor.ask<N>>[1],
     ) => {
@@ -60,6 +62,7 @@ export class BotKeeper {
       );
     };
     const botId = (await asOwner("createBot", { name: BOT }))?.account?.id ?? 0;
+    if (random.chance(STRICT_CHANCE)) await asOwner("updateBot", { botId, strictOrder: true });
     for (const kind of [BotTokenKind.BOT_TOKEN_KIND_API, BotTokenKind.BOT_TOKEN_KIND_APP]) {
       await asOwner("createBotToken", { botId, kind, secret: SECRET });
     }

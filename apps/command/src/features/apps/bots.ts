@@ -105,8 +105,15 @@ const BOT_COMMANDS: Commands = {
       lines: COMMANDS,
       noCommands: flag("--clear-commands", "remove its slash commands"),
       requestUrl: option("--request-url <url>", 'send its events here over HTTP; "" = nowhere'),
+      strictOrder: option(
+        "--order <order>",
+        "strict: an event that the app ignores holds up later ones; relaxed: it does not",
+        isStrict,
+      ),
     },
-    async run({ name, displayName, picture, room, lines, noCommands, requestUrl }, connected) {
+    async run(given, connected) {
+      const { name, displayName, picture, room, lines, noCommands, requestUrl, strictOrder } =
+        given;
       const bot = await botNamed(connected, name);
       const data = picture && (await readFileUpTo(picture, LIMITS.avatarBytesMax));
       if (data) await connected.call("setAvatar", { accountId: bot.id, data });
@@ -114,7 +121,14 @@ const BOT_COMMANDS: Commands = {
       const commands =
         lines || noCommands ? { commands: (lines ?? []).map(commandOfLine) } : undefined;
       const signingSecret = requestUrl ? newSecret() : "";
-      const change = { botId: bot.id, displayName, commands, requestUrl, signingSecret };
+      const change = {
+        botId: bot.id,
+        displayName,
+        commands,
+        requestUrl,
+        signingSecret,
+        strictOrder,
+      };
       const reply = await connected.call("updateBot", change);
       const shown = signingSecret && [
         `The app needs this signing secret. ${ONCE}`,
@@ -224,6 +238,11 @@ function scopeNamed(name: string): BotScope {
   throw new UsageError(`There is no scope "${name}". There are ${[...SCOPES.keys()].join(", ")}.`);
 }
 
+function isStrict(order: string): boolean {
+  if (order === "strict" || order === "relaxed") return order === "strict";
+  throw new UsageError(`There is no order "${order}". There are strict and relaxed.`);
+}
+
 async function botNamed({ call }: Connected, username: string): Promise<Account> {
   const { account } = await call("getAccount", { username });
   if (account?.bot) return account;
@@ -254,6 +273,11 @@ function botLines(bot: Bot): string[] {
     requestUrl && `request URL ${printable(requestUrl)}${pausedMark(requestUrlPaused)}`,
     events.waitingEvents > 0 && pc.yellow(`events waiting for the app: ${events.waitingEvents}`),
     events.missedEvents > 0 && pc.red(`events that it has missed: ${events.missedEvents}`),
+    events.ignoredEvents && pc.yellow(`events that it has ignored: ${events.ignoredEvents}`),
+    events.strictOrder && "strict order: an event that the app ignores holds up later ones",
+    ...(events.failures?.failures ?? []).map(({ what, error, atMs }) =>
+      pc.yellow(`failed ${shortTime(atMs)}: ${printable(what)}, ${printable(error)}`),
+    ),
     maker && pc.dim(`maker ${printable(maker.username)}`),
   ];
   return [accountText(account as Account), ...facts.filter(Boolean).map((fact) => `  ${fact}`)];

@@ -36,7 +36,7 @@ const COUNTS = query<number[]>(
 const MAILS_FAILING = scalar("SELECT count(*) FROM mails WHERE id > 0 AND problem <> ''");
 const MAILS_WAITING = scalar("SELECT count(*) FROM mails WHERE due_at_ms > 0");
 const APP_BACKLOGS = query<[botId: number, events: number, sinceMs: number]>(
-  `SELECT q.account_id, q.last - q.cursor, coalesce(e.at_ms, 0) FROM app_queues q
+  `SELECT q.account_id, q.last - q.cursor - q.gaps, coalesce(e.at_ms, 0) FROM app_queues q
    LEFT JOIN app_events e ON e.account_id = q.account_id AND e.number = q.cursor + 1
    WHERE q.account_id > 0`,
 );

@@ -1,7 +1,7 @@
 // What happens in a bot's rooms waits here until its app has acknowledged it. Catch-up can't serve
 // apps, since it merges edits and takes a reaction for any change. A row only names its message, so
 // what is deleted meanwhile is never delivered. Nothing is written until an app first connects.
-import { LIMITS } from "@parley/protocol";
+import { LIMITS, MentionList } from "@parley/protocol";
 import { CachedMap } from "../../access-cache.ts";
 import { NO_BYTES } from "../../bytes.ts";
 import { denied, ensure, isId } from "../../checks.ts";
@@ -9,21 +9,36 @@ import { onePer } from "../../collections.ts";
 import { erasedWithAccount, type Feature } from "../../feature.ts";
 import { erasedByAge, erasedWithMessage, SWEPT_ROWS_MAX } from "../../life-cycle.ts";
 import { internalCommand, internalRead, logged } from "../../operation.ts";
+import { scalar } from "../../sql/database.ts";
 import { int, rowId, Table, text } from "../../sql/table.ts";
+import { isDirect } from "../../state/access.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
 import type { ChatState } from "../../state/state.ts";
-import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
+import type { MessageRow } from "../../state/tables.ts";
+import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { revisionsUpTo } from "../shared/epoch-store.ts";
 import { type Post, visiblePost } from "./post-reads.ts";
 
 const PAGE_SIZE = 20;
+/** The single events that one command settles. */
+export const SETTLED_AT_ONCE_MAX = 200;
 /** With each new event, so that a backlog shrinks once it is over a bound. */
 const DROPPED_AT_ONCE = 2;
 
 /** One for each app that listens. Its events are numbered without gaps. */
 const QUEUES = new Table("app_queues", {
   tag: 81,
-  columns: { accountId: rowId, last: int, cursor: int, missed: int },
+  columns: {
+    accountId: rowId,
+    last: int,
+    /** The event after it still waits, unless none does. */
+    cursor: int,
+    missed: int,
+    /** The events after the cursor that no longer wait. */
+    gaps: int,
+    ignored: int,
+  },
+  addedFrom: "gaps",
 });
 type QueueRow = Readonly<typeof QUEUES.blank>;
 
@@ -44,7 +59,10 @@ const EVENTS = new Table("app_events", {
     detail: text,
     atMs: int,
     ageMs: int,
+    /** A mention is two events, 1 and 2, which an app acknowledges apart. 0 = it is all in one. */
+    part: int,
   },
+  addedFrom: "part",
   indexes: { app_events_edits: "(message_id) WHERE kind = 'edited'" },
 });
 type EventRow = Readonly<typeof EVENTS.blank>;
@@ -55,6 +73,7 @@ const FIRST_OVERDUE = QUEUES.where(
    AND e.number = app_queues.cursor + 1) < ? ORDER BY account_id LIMIT 1`,
 );
 const AFTER = EVENTS.where("account_id = ? AND number > ? ORDER BY number LIMIT ?");
+const FIRST = scalar("SELECT number FROM app_events WHERE account_id = ? ORDER BY number LIMIT 1");
 const UP_TO = EVENTS.where("account_id = ? AND number <= ?");
 const EDITS = EVENTS.where("kind = 'edited' AND message_id = ?");
 
@@ -64,7 +83,10 @@ export const LAST_APP_EVENTS = new CachedMap<number>("app events");
 export type AppEventKind = "sent" | "edited" | "deleted" | "reacted" | "unreacted" | "joined";
 
 export interface AppEvent
-  extends Pick<EventRow, "number" | "revision" | "roomId" | "actorId" | "detail" | "atMs"> {
+  extends Pick<
+    EventRow,
+    "number" | "revision" | "roomId" | "actorId" | "detail" | "atMs" | "part"
+  > {
   readonly kind: AppEventKind;
   /** In its present form. Undefined for somebody who joined. */
   readonly post: Post | undefined;
@@ -73,37 +95,61 @@ export interface AppEvent
 /** The bots whose apps listen, ascending. */
 const listenersOf = onePer(({ db }: ChatState) => db.all(ALL_QUEUES).map((it) => it.accountId));
 
-/** Queues the event for the apps of the room's bots. `about` is a message, or has the id 0. */
+/** Queues the event for the apps of the room's bots. */
 function tellApps(
   context: ApplyContext,
   kind: AppEventKind,
-  about: { readonly roomId: number; readonly id: number },
+  roomId: number,
   actorId: number,
-  detail = "",
+  { message, detail = "" }: { readonly message?: MessageRow; readonly detail?: string } = {},
 ): void {
-  const { state, db } = context;
+  const { state, db, revision, dateMs: atMs, ageMs } = context;
   for (const accountId of listenersOf(state)) {
-    if (state.member(about.roomId, accountId) === undefined) continue;
-    const queue = db.get(QUEUES.byKey, accountId) as QueueRow;
-    const { revision, dateMs: atMs, ageMs } = context;
-    const [number, roomId, messageId] = [queue.last + 1, about.roomId, about.id];
-    const event = { accountId, number, kind, revision, roomId, messageId, actorId, detail };
-    db.insert(EVENTS, { ...event, atMs, ageMs });
-    dropOverdue(context, db.update(QUEUES, queue, { last: number }), DROPPED_AT_ONCE);
-    context.changes.push(LAST_APP_EVENTS.change(accountId, number));
+    if (state.member(roomId, accountId) === undefined) continue;
+    const event = { accountId, kind, revision, roomId, messageId: message?.id ?? 0, actorId };
+    const isMention = kind === "sent" && message && mentions(context, message, accountId);
+    for (const part of isMention ? [1, 2] : [0]) {
+      const queue = db.get(QUEUES.byKey, accountId) as QueueRow;
+      const number = queue.last + 1;
+      db.insert(EVENTS, { ...event, number, detail, atMs, ageMs, part });
+      dropOverdue(context, db.update(QUEUES, queue, { last: number }), DROPPED_AT_ONCE);
+      context.changes.push(LAST_APP_EVENTS.change(accountId, number));
+    }
   }
 }
 
-function dropOverdue({ db, ageMs }: ApplyContext, queue: QueueRow, countMax: number): void {
+/** In a conversation of two, every message is meant for the bot. */
+function mentions({ state }: ApplyContext, message: MessageRow, botId: number): boolean {
+  const room = state.room(message.roomId);
+  if (state.stateVersion < STATE_VERSION_0_4_0 || message.mentions === null || !room) return false;
+  if (isDirect(room) && room.memberCount <= 2) return false;
+  return MentionList.decode(message.mentions).accountIds.includes(botId);
+}
+
+/** Deletes events of the queue. Their number is added to `count`. */
+function remove(
+  { db }: ApplyContext,
+  accountId: number,
+  events: readonly EventRow[],
+  count?: "missed" | "ignored",
+): void {
+  if (events.length === 0) return;
+  const queue = db.get(QUEUES.byKey, accountId) as QueueRow;
+  db.delete(EVENTS, events);
+  const cursor = (db.get(FIRST, accountId) ?? queue.last + 1) - 1;
+  const gaps = queue.gaps + events.length - (cursor - queue.cursor);
+  const counted = count && { [count]: queue[count] + events.length };
+  db.update(QUEUES, queue, { cursor, gaps, ...counted });
+}
+
+function dropOverdue(context: ApplyContext, queue: QueueRow, countMax: number): void {
   const dropped: EventRow[] = [];
-  for (const event of db.iterate(AFTER, queue.accountId, queue.cursor, countMax)) {
+  for (const event of context.db.iterate(AFTER, queue.accountId, queue.cursor, countMax)) {
     const isSurplus = queue.last - event.number >= LIMITS.appBacklogEventsMax;
-    if (!isSurplus && ageMs - event.ageMs <= LIMITS.appBacklogMsMax) break;
+    if (!isSurplus && context.ageMs - event.ageMs <= LIMITS.appBacklogMsMax) break;
     dropped.push(event);
   }
-  const { length } = dropped;
-  db.delete(EVENTS, dropped);
-  db.update(QUEUES, queue, { cursor: queue.cursor + length, missed: queue.missed + length });
+  remove(context, queue.accountId, dropped, "missed");
 }
 
 export function startListening(context: ApplyContext, accountId: number): void {
@@ -116,7 +162,7 @@ export function startListening(context: ApplyContext, accountId: number): void {
   }
   // Revisions have far fewer events than this, so an app that listens again gets no number twice.
   const last = revisionsUpTo(state, revision) * LIMITS.deleteSeqsMax;
-  db.insert(QUEUES, { accountId, last, cursor: last, missed: 0 });
+  db.insert(QUEUES, { ...QUEUES.blank, accountId, last, cursor: last });
   listeners.push(accountId);
   listeners.sort((x, y) => x - y);
   changes.push(LAST_APP_EVENTS.change(accountId, last));
@@ -133,8 +179,12 @@ export function stopListening({ state, db, changes }: ApplyContext, accountId: n
 }
 
 export function backlogOf({ db }: Rows, accountId: number) {
-  const { last, cursor, missed } = db.get(QUEUES.byKey, accountId) ?? QUEUES.blank;
-  return { waitingEvents: last - cursor, missedEvents: missed };
+  const { last, cursor, gaps, missed, ignored } = db.get(QUEUES.byKey, accountId) ?? QUEUES.blank;
+  return {
+    waitingEvents: last - cursor - gaps,
+    missedEvents: missed,
+    ignoredEvents: ignored || undefined,
+  };
 }
 
 const NO_ANSWER = { encode: () => ({ finish: () => NO_BYTES }), decode: () => ({}) };
@@ -150,37 +200,49 @@ const connectApp = logged("connectApp", NO_ANSWER, {
 });
 
 const acknowledgeAppEvents = internalCommand("acknowledgeAppEvents", {
-  since: STATE_VERSION_0_3_0,
-  check: ({ botId, number }) => ensure(isId(botId) && isId(number), "An id is out of range."),
-  apply({ db }, { botId, number }) {
+  since: ({ settled, ignored }) =>
+    settled.length + ignored.length > 0 ? STATE_VERSION_0_4_0 : STATE_VERSION_0_3_0,
+  check({ botId, number, settled, ignored }) {
+    const single = [...settled, ...ignored];
+    const named = number === 0 && single.length > 0 ? single : [number, ...single];
+    ensure(isId(botId) && named.every(isId), "An id is out of range.");
+    ensure(single.length <= SETTLED_AT_ONCE_MAX, "Too many events are named.");
+  },
+  apply(context, { botId, number, settled, ignored }) {
+    const { db } = context;
     const queue = db.get(QUEUES.byKey, botId);
-    if (queue === undefined || number <= queue.cursor || number > queue.last) return;
-    db.delete(EVENTS, db.all(UP_TO, botId, number));
-    db.update(QUEUES, queue, { cursor: number });
+    if (queue === undefined || number > queue.last) return;
+    const rowsOf = (numbers: readonly number[]) =>
+      [...new Set(numbers)].flatMap((one) => db.get(EVENTS.byKey, botId, one) ?? []);
+    remove(context, botId, db.all(UP_TO, botId, number));
+    remove(context, botId, rowsOf(settled));
+    remove(context, botId, rowsOf(ignored), "ignored");
   },
 });
 
-/**
- * The next events, without those that the bot may no longer see. The page is complete up to
- * `upToNumber`, which is 0 if nothing waits.
- */
+interface Wanted {
+  readonly accountId: number;
+  readonly afterNumber: number;
+  readonly count?: number;
+}
+
+/** The next events. One that the bot may no longer see has only its number. */
 export const waitingAppEvents = internalRead(
   "waitingAppEvents",
-  (rows, { accountId, afterNumber }: { accountId: number; afterNumber: number }) => {
-    const page = rows.db.all(AFTER, accountId, afterNumber, PAGE_SIZE);
-    const events = page.flatMap((row) => eventOf(rows, row) ?? []);
-    return { events, upToNumber: page.at(-1)?.number ?? 0 };
-  },
+  (rows, { accountId, afterNumber, count = PAGE_SIZE }: Wanted) =>
+    rows.db
+      .all(AFTER, accountId, afterNumber, count)
+      .map((row) => ({ number: row.number, event: eventOf(rows, row) })),
 );
 
 function eventOf(rows: Rows, row: EventRow): AppEvent | undefined {
-  const { accountId, number, revision, roomId, messageId, actorId, detail, atMs } = row;
+  const { accountId, number, revision, roomId, messageId, actorId, detail, atMs, part } = row;
   const kind = row.kind as AppEventKind;
   if (!rows.memberRow(roomId, accountId)?.role) return undefined;
   const post = messageId === 0 ? undefined : visiblePost(rows, accountId, messageId);
   if (messageId !== 0 && post === undefined) return undefined;
   if (post?.message.deleted && (kind === "sent" || kind === "edited")) return undefined;
-  return { number, kind, revision, roomId, actorId, detail, atMs, post };
+  return { number, kind, revision, roomId, actorId, detail, atMs, part, post };
 }
 
 export const APP_EVENTS_FEATURE: Feature = {
@@ -203,16 +265,15 @@ export const APP_EVENTS_FEATURE: Feature = {
     if (bot) stopListening(context, id);
   },
   onMessageAction(context, { kind, message, byId, detail }) {
-    tellApps(context, kind, message, byId, detail);
+    tellApps(context, kind, message.roomId, byId, { message, detail: detail ?? "" });
   },
   onMemberJoined(context, { member }) {
-    tellApps(context, "joined", { roomId: member.roomId, id: 0 }, member.accountId);
+    tellApps(context, "joined", member.roomId, member.accountId);
   },
-  onEpochBegun({ db }, { dropOverdue }) {
-    for (const queue of dropOverdue ? db.all(ALL_QUEUES) : []) {
-      const { accountId, last, cursor, missed } = queue;
-      db.delete(EVENTS, db.all(UP_TO, accountId, last));
-      db.update(QUEUES, queue, { cursor: last, missed: missed + last - cursor });
+  onEpochBegun(context, { dropOverdue }) {
+    const { db } = context;
+    for (const { accountId, last } of dropOverdue ? db.all(ALL_QUEUES) : []) {
+      remove(context, accountId, db.all(UP_TO, accountId, last), "missed");
     }
   },
 };

@@ -30,18 +30,19 @@ async function withBot(scopes: BotScope[] = []) {
   const bot = <N extends OperationName>(name: N, request: Partial<RequestOf<N>> = {}) =>
     world.call(name, request, `xoxb-${SECRET}`);
   const listed = async () => (await ann.call("listBots")).bots[0];
-  /** Connects an app, which acknowledges while `isWell`. */
-  async function connect(isWell = () => true) {
+  /** Connects an app, which acknowledges while `isWell`, and what it `takes`. */
+  async function connect(isWell = () => true, takes = (_: AppEvent) => true) {
     const { bots } = world.service;
     const identity = bots.answering(botId);
     const caller = { identity, remote: "", deadlineMs: world.clock.monotonicMs() + 1_000 };
     const [events, calls] = [[] as AppEvent[], [] as string[]];
-    const answer = <T>(list: T[], item: T) => {
+    const answer = <T>(list: T[], item: T, isTaken = true) => {
       list.push(item);
-      return isWell() ? Promise.resolve() : new Promise<void>(() => {});
+      return isWell() && isTaken ? Promise.resolve() : new Promise<void>(() => {});
     };
     const receiver: AppReceiver = {
-      event: (event) => answer(events, event),
+      event: (event) => answer(events, event, takes(event)),
+      probe: () => answer([], 0),
       interaction: ({ text }) => answer(calls, text),
       end() {},
     };
@@ -197,6 +198,71 @@ test("an app gets what happens in its rooms after its first connection, and the 
   await ann.say(roomId, "two");
   expect([await older.bodies(), await newer.bodies()]).toEqual([["one"], ["two"]]);
   expect(await listed()).toMatchObject({ waitingEvents: 0, missedEvents: 0 });
+});
+
+const isGreeting = ({ post }: AppEvent) => post?.message.body.startsWith("hello") === true;
+
+test("events that a running app ignores hold up no other, and are given up after three retries", async () => {
+  const { world, ann, roomId, connect, listed } = await withBot();
+  const app = await connect(undefined, isGreeting);
+  const chatter = Array.from({ length: 20 }, (_, at) => `lunch ${at}?`);
+  for (const body of [...chatter, "hello"]) await ann.say(roomId, body);
+  await world.clock.advance(5_000);
+  expect([...new Set(await app.bodies())]).toEqual([...chatter, "hello"]);
+  expect(await listed()).toMatchObject({ waitingEvents: 20, ignoredEvents: undefined });
+  await ann.call("delete", { roomId, seqs: [1] });
+  await world.clock.advance(60_000);
+  const tries = Map.groupBy(await app.bodies(), (body) => body);
+  expect(["lunch 0?", "lunch 1?", "hello"].map((it) => tries.get(it)?.length)).toEqual([2, 4, 1]);
+  expect(await listed()).toMatchObject({
+    waitingEvents: 0,
+    ignoredEvents: 20,
+    failures: { failures: [{ what: "event", error: expect.stringContaining("given up") }] },
+  });
+});
+
+test("the acknowledged half of a mention does not come again on a new link", async () => {
+  const { world, ann, roomId, connect } = await withBot();
+  const first = await connect(undefined, ({ part }) => part !== 2);
+  for (const body of ["@bot ping", "later"]) await ann.say(roomId, body);
+  await world.clock.advance(2_000);
+  expect(first.events.map(({ part }) => part)).toEqual([1, 2, 0]);
+  first.link.close();
+  const second = await connect();
+  await second.bodies();
+  expect(second.events.map(({ part }) => part)).toEqual([2]);
+});
+
+test("an app that is linked but away loses nothing, and gets its backlog in order", async () => {
+  const { world, ann, roomId, connect, listed } = await withBot();
+  let isWell = false;
+  const app = await connect(() => isWell);
+  const bodies = Array.from({ length: 12 }, (_, at) => `message ${at}`);
+  for (const body of bodies) await ann.say(roomId, body);
+  await world.clock.advance(600_000);
+  expect(await listed()).toMatchObject({ waitingEvents: 12, ignoredEvents: undefined });
+  isWell = true;
+  app.events.length = 0;
+  await world.clock.advance(40_000);
+  expect(await app.bodies()).toEqual(bodies);
+});
+
+test("with the strict order an ignored event holds up the next, until the order is relaxed", async () => {
+  const { world, ann, botId, roomId, connect, listed } = await withBot();
+  await ann.call("createBotToken", {
+    botId,
+    kind: BotTokenKind.BOT_TOKEN_KIND_APP,
+    secret: SECRET,
+  });
+  await ann.call("updateBot", { botId, strictOrder: true });
+  const app = await connect(undefined, isGreeting);
+  for (const body of ["lunch?", "hello"]) await ann.say(roomId, body);
+  await world.clock.advance(600_000);
+  expect(await app.bodies()).not.toContain("hello");
+  expect(await listed()).toMatchObject({ strictOrder: true, waitingEvents: 2 });
+  await ann.call("updateBot", { botId, strictOrder: false });
+  await world.clock.advance(40_000);
+  expect(await app.bodies()).toContain("hello");
 });
 
 test("P11: an app's backlog is bounded by count and by age, and what is dropped is counted", async () => {

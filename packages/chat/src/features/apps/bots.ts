@@ -29,7 +29,7 @@ import type { ApplyContext, Rows } from "../../state/context.ts";
 import { cutPage, positionOf } from "../../state/paging.ts";
 import { ACCOUNTS, type AccountRow, type MemberRow, SIGN_INS } from "../../state/tables.ts";
 import { accountView } from "../../state/views.ts";
-import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
+import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { checkLine, LINES, type Line, validateDisplayName, validateShown } from "../../text.ts";
 import {
   BOTS,
@@ -162,15 +162,19 @@ function addBot(
   const id = context.revision;
   const account = { ...ACCOUNTS.blank, id, username, usernameKey, displayName, bot: true };
   context.saveAccount(account, { credentialsRevision: id, createdAtMs: context.dateMs });
-  saveBot(context, { ...BOTS.blank, accountId: id, makerId: maker.id, roomId, sealKey });
+  const skipsIgnored = roomId === 0 && context.state.stateVersion >= STATE_VERSION_0_4_0;
+  const bot = { accountId: id, makerId: maker.id, roomId, sealKey, skipsIgnored };
+  saveBot(context, { ...BOTS.blank, ...bot });
   return account;
 }
 
 const updateBot = write("updateBot", {
-  since: STATE_VERSION_0_3_0,
+  since: ({ strictOrder }) =>
+    strictOrder === undefined ? STATE_VERSION_0_3_0 : STATE_VERSION_0_4_0,
   costUs: 10_000,
-  prepare: ({ botId, displayName, commands, requestUrl, signingSecret }) => ({
+  prepare: ({ botId, displayName, commands, requestUrl, signingSecret, strictOrder }) => ({
     botId,
+    strictOrder,
     displayName: displayName === undefined ? undefined : validateDisplayName(displayName, ""),
     commands: commands && { commands: commands.commands.map(cleanCommand) },
     requestUrl: requestUrl?.trim(),
@@ -189,14 +193,16 @@ const updateBot = write("updateBot", {
       `A request URL needs a signing secret of ${LIMITS.secretCharactersMin} characters.`,
     );
   },
-  retryKey: ({ botId, displayName, commands, requestUrl }) => [
+  retryKey: ({ botId, displayName, commands, requestUrl, strictOrder }) => [
     botId,
     displayName,
     commands && BotCommands.encode(commands).finish(),
     requestUrl,
+    strictOrder,
   ],
   audit: ({ botId }) => ({ action: "bot.update", accountId: botId }),
-  apply(context, actor, { botId, displayName, commands, requestUrl, signingSecret }) {
+  apply(context, actor, command) {
+    const { botId, displayName, commands, requestUrl, signingSecret, strictOrder } = command;
     const { account, bot } = managedBot(context, actor, botId);
     if (bot.roomId !== 0 && (commands !== undefined || requestUrl !== undefined)) {
       throw denied("A room's webhook only posts. It has no commands and no events.");
@@ -211,6 +217,7 @@ const updateBot = write("updateBot", {
       ...bot,
       ...(commands && { commands: BotCommands.encode(commands).finish() }),
       ...(requestUrl !== undefined && { requestUrl, signingSecret }),
+      ...(strictOrder !== undefined && { skipsIgnored: !strictOrder }),
     });
     if (requestUrl) startListening(context, botId);
     else stopIfUnreachable(context, botId);
@@ -256,9 +263,16 @@ const listBots = read("listBots", {
     const [page, nextPageToken] = cutPage(list, found, PAGE_SIZE, (bot) => bot.accountId);
     return { bots: page.map((bot) => botView(context, bot)), nextPageToken };
   },
+  complete({ bots }, node) {
+    for (const bot of bots) {
+      const failures = node.apps.failuresOf(bot.account?.id ?? 0);
+      if (failures.length > 0) bot.failures = { failures };
+    }
+  },
 });
 
-function botView(rows: Rows, { accountId, makerId, roomId, commands, requestUrl }: BotRow): Bot {
+function botView(rows: Rows, bot: BotRow): Bot {
+  const { accountId, makerId, roomId, commands, requestUrl } = bot;
   const [account, maker] = [rows.account(accountId), rows.account(makerId)];
   const isPaused = requestUrl !== "" && credentialOf(rows, accountId, Kind.requestUrl).paused;
   return {
@@ -268,6 +282,7 @@ function botView(rows: Rows, { accountId, makerId, roomId, commands, requestUrl 
     commands: BotCommands.decode(commands).commands,
     requestUrl,
     requestUrlPaused: isPaused || undefined,
+    strictOrder: (roomId === 0 && !bot.skipsIgnored) || undefined,
     maker: maker && accountView(maker),
     ...backlogOf(rows, accountId),
   };

@@ -1,7 +1,12 @@
 // Apps: bots, their tokens and webhooks, events and slash commands.
 // Other subjects and packages use only what is exported here.
 
-export { type AppEvent, LAST_APP_EVENTS, waitingAppEvents } from "./app-events.ts";
+export {
+  type AppEvent,
+  LAST_APP_EVENTS,
+  SETTLED_AT_ONCE_MAX,
+  waitingAppEvents,
+} from "./app-events.ts";
 export { credentialKindOf } from "./bot-tokens.ts";
 export {
   type Post,

@@ -4,7 +4,7 @@ import { type BotCommand, BotCommands, ParleyError } from "@parley/protocol";
 import { CachedMap } from "../../access-cache.ts";
 import { hexOf } from "../../bytes.ts";
 import { administers, checkRank, denied } from "../../checks.ts";
-import { blob, int, rowId, Table, text } from "../../sql/table.ts";
+import { blob, bool, int, rowId, Table, text } from "../../sql/table.ts";
 import { isAdmin, managesNoRoom } from "../../state/access.ts";
 import type { AccessChange } from "../../state/changes.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
@@ -25,12 +25,15 @@ export const BOTS = new Table("bots", {
     commands: blob,
     requestUrl: text,
     signingSecret: text,
+    /** An event that its app ignores holds up no other. */
+    skipsIgnored: bool,
   },
+  addedFrom: "skipsIgnored",
   indexes: { bots_by_maker: "(maker_id)", bots_by_room: "(room_id)" },
 });
 export type BotRow = Readonly<typeof BOTS.blank>;
 
-export interface CachedBot extends Pick<BotRow, "requestUrl" | "signingSecret"> {
+export interface CachedBot extends Pick<BotRow, "requestUrl" | "signingSecret" | "skipsIgnored"> {
   /** In hex. */
   readonly sealKey: string;
   readonly commands: readonly BotCommand[];
@@ -38,11 +41,17 @@ export interface CachedBot extends Pick<BotRow, "requestUrl" | "signingSecret"> 
 export const CACHED_BOTS = new CachedMap<CachedBot>("bots");
 
 export function botChange(rows: Rows, bot: BotRow): AccessChange {
-  const { accountId, signingSecret } = bot;
+  const { accountId, signingSecret, skipsIgnored } = bot;
   const requestUrl = credentialOf(rows, accountId, Kind.requestUrl).paused ? "" : bot.requestUrl;
   const { commands } = BotCommands.decode(bot.commands);
   const sealKey = hexOf(bot.sealKey);
-  return CACHED_BOTS.change(accountId, { sealKey, commands, requestUrl, signingSecret });
+  return CACHED_BOTS.change(accountId, {
+    sealKey,
+    commands,
+    requestUrl,
+    signingSecret,
+    skipsIgnored,
+  });
 }
 
 export function saveBot({ state, db, changes }: ApplyContext, bot: BotRow): void {

@@ -1,5 +1,6 @@
 // What an app is owed, modelled from the log: an event for each message and reaction in its bot's
-// rooms since it first connected. It gets each at least once, and none before the one before it.
+// rooms since it first connected. It gets each at least once, and first tries go in order. With the
+// strict order, none is handled before the one before it. None is given up without its retries.
 import type { AppliedBatch, CommittedEntry } from "@parley/chat";
 import { Event, LIMITS } from "@parley/protocol";
 import type { Coverage } from "../../coverage.ts";
@@ -9,6 +10,11 @@ import { type AppliedCommand, FirstApplied } from "../shared/first-applied.ts";
 export const APP_AT_LEAST_ONCE = "apps: at least once";
 export const APP_IN_ORDER = "apps: in order";
 export const APP_FEW_REPEATS = "apps: few repeats";
+export const APP_RETRIED = "apps: retried before it is given up";
+
+const TRIES = 4;
+
+type Numbered = { readonly number: number; readonly revision: number };
 
 export class AppEvents implements Checker {
   readonly property = APP_AT_LEAST_ONCE;
@@ -22,6 +28,9 @@ export class AppEvents implements Checker {
   readonly #caused = new Set<number>();
   /** By number, the revision of each event that the app has acknowledged. */
   readonly #handled = new Map<number, number>();
+  /** By revision, how often the event was offered. */
+  readonly #tries = new Map<number, number>();
+  readonly #revisions = new Map<number, number>();
   /** By revision, the index at which the log learned that. */
   readonly #recordedAt = new Map<number, number>();
   #isListening = false;
@@ -41,12 +50,29 @@ export class AppEvents implements Checker {
     }
   }
 
+  /** An event that the app will always ignore is owed no more. */
+  onOffered({ number, revision }: Numbered, isIgnored: boolean): void {
+    const untried = this.#open.keys().find((one) => !this.#tries.has(one)) ?? revision;
+    if (untried < revision) {
+      this.#say(
+        APP_IN_ORDER,
+        `the event of revision ${revision} is tried before that of ${untried}`,
+      );
+    }
+    this.#tries.set(revision, (this.#tries.get(revision) ?? 0) + 1);
+    this.#revisions.set(number, revision);
+    if (!isIgnored) return;
+    this.#open.delete(revision);
+    this.#coverage.add("app-events-ignored");
+  }
+
   /** The app has acknowledged an event, on a link that it opened at the revision `since`. */
-  onHandled({ number, revision }: { number: number; revision: number }, since: number): void {
+  onHandled({ number, revision }: Numbered, since: number, isStrict: boolean): void {
     const what = `the event of revision ${revision}`;
     const skipped = this.someOpen ?? revision;
     if (!this.#caused.has(revision)) this.#say(APP_AT_LEAST_ONCE, `nothing has caused ${what}`);
-    if (skipped < revision) this.#say(APP_IN_ORDER, `${what} overtakes that of ${skipped}`);
+    if (isStrict && skipped < revision)
+      this.#say(APP_IN_ORDER, `${what} overtakes that of ${skipped}`);
     if ((this.#recordedAt.get(revision) ?? since) < since) {
       this.#say(APP_FEW_REPEATS, `${what} is repeated, though the cursor had passed it`);
     }
@@ -63,9 +89,11 @@ export class AppEvents implements Checker {
     if (op?.$case === "connectApp") this.#isListening = true;
     else if (op?.$case === "acknowledgeAppEvents") {
       for (const [number, revision] of this.#handled) {
-        const isNew = number <= op.value.number && !this.#recordedAt.has(revision);
-        if (isNew) this.#recordedAt.set(revision, applied.index);
+        const isNamed = number <= op.value.number || op.value.settled.includes(number);
+        if (isNamed && !this.#recordedAt.has(revision))
+          this.#recordedAt.set(revision, applied.index);
       }
+      for (const number of op.value.ignored) this.#giveUp(this.#revisions.get(number) ?? 0);
     } else if (op?.$case === "send" || op?.$case === "post" || op?.$case === "react") {
       if (!this.#isListening || !this.roomIds.has(op.value.roomId)) return;
       // A retry tells nobody anything.
@@ -74,6 +102,13 @@ export class AppEvents implements Checker {
       this.#open.set(applied.index, ageMs);
       this.#caused.add(applied.index);
     }
+  }
+
+  #giveUp(revision: number): void {
+    const tries = this.#tries.get(revision) ?? 0;
+    if (tries < TRIES)
+      this.#say(APP_RETRIED, `the event of revision ${revision} had ${tries} tries`);
+    this.#open.delete(revision);
   }
 
   #say(property: string, detail: string): void {

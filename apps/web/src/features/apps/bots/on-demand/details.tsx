@@ -10,10 +10,11 @@ import {
   newSecret,
 } from "@parley/client/browser";
 import { useId, useState } from "react";
+import { useIsSurelyUpgraded } from "../../../../releases/0.3.0.ts";
 import { useChat, useRooms } from "../../../../ui/chat-context.ts";
 import { confirm } from "../../../../ui/confirm.tsx";
-import { Choice, Field, Form, type Submit } from "../../../../ui/form.tsx";
-import { isDirect, personName } from "../../../../ui/format.ts";
+import { Choice, Field, Form, type Submit, Switch } from "../../../../ui/form.tsx";
+import { isDirect, momentName, personName } from "../../../../ui/format.ts";
 import type { Run } from "../../../../ui/hooks.ts";
 import { Button, QuietButton, Status } from "../../../../ui/parts.tsx";
 import { PictureChoice } from "../../../identity/own-picture/on-demand/own-picture.tsx";
@@ -87,6 +88,7 @@ export function BotDetails(props: Props) {
         {bot.roomId === 0 && <NewToken {...props} />}
       </section>
       {bot.roomId === 0 && <App {...props} />}
+      {bot.roomId === 0 && <Deliveries {...props} />}
     </>
   );
 }
@@ -185,13 +187,10 @@ function App({ bot, account: { id: botId }, run }: Props) {
       if (address) setSigningSecret(address.signingSecret);
     }, t("bot.saved"));
   const lines = bot.commands.map(({ name, about }) => `/${name} ${about}`.trim());
-  const { waitingEvents, missedEvents } = bot;
   return (
     <Form onSubmit={save}>
       <section>
         <h3>{t("bot.app")}</h3>
-        <Status text={waitingEvents > 0 ? t("bot.waiting", { count: waitingEvents }) : ""} />
-        <Status text={missedEvents > 0 ? t("bot.missed", { count: missedEvents }) : ""} />
         <label htmlFor={id}>{t("bot.commands")}</label>
         <textarea id={id} name="commands" rows={3} defaultValue={lines.join("\n")} />
         <small>{t("bot.commandsHint")}</small>
@@ -209,5 +208,41 @@ function App({ bot, account: { id: botId }, run }: Props) {
       </section>
       {signingSecret !== "" && <Secret label={t("bot.signingSecret")} value={signingSecret} />}
     </Form>
+  );
+}
+
+function Deliveries({ bot, account: { id: botId }, run }: Props) {
+  const { client } = useChat();
+  const { waitingEvents, missedEvents, ignoredEvents = 0, strictOrder = false } = bot;
+  const failures = bot.failures?.failures ?? [];
+  const setOrder = () =>
+    run(() => client.call("updateBot", { botId, strictOrder: !strictOrder }), t("bot.saved"));
+  return (
+    <section>
+      <h3>{t("bot.deliveries")}</h3>
+      <Status text={waitingEvents > 0 ? t("bot.waiting", { count: waitingEvents }) : ""} />
+      <Status text={missedEvents > 0 ? t("bot.missed", { count: missedEvents }) : ""} />
+      <Status text={ignoredEvents > 0 ? t("bot.ignored", { count: ignoredEvents }) : ""} />
+      {useIsSurelyUpgraded() && (
+        <Switch
+          label={t("bot.strict")}
+          hint={t("bot.strictHint")}
+          checked={strictOrder}
+          onChange={setOrder}
+        />
+      )}
+      {failures.length === 0 && <p className="soft">{t("bot.noFailures")}</p>}
+      <ul className="people" aria-label={t("bot.failures")}>
+        {failures.map(({ what, error, atMs }) => (
+          <li key={`${what} ${error}`}>
+            <span className="person">
+              <b>{what}</b>
+              <small>{error}</small>
+            </span>
+            <small>{momentName(atMs, Date.now())}</small>
+          </li>
+        ))}
+      </ul>
+    </section>
   );
 }

@@ -64,5 +64,11 @@ export const { english, t } = catalogue({
   "bot.requestUrlHint": "For an app that gets its events over HTTP. Socket Mode needs none.",
   "bot.signingSecret": "Signing secret",
   "bot.waiting": "Events waiting for the app: {count}",
+  "bot.deliveries": "Calls and deliveries",
+  "bot.ignored": "Events that it has ignored: {count}",
+  "bot.strict": "Strict order",
+  "bot.strictHint": "An event that the app ignores holds up all later ones.",
+  "bot.failures": "Recent failures",
+  "bot.noFailures": "Nothing has failed lately.",
   "bot.missed": "Events that it has missed: {count}",
 });
