@@ -66,6 +66,8 @@ const LAYERS = {
     "@parley/tls",
     "node:*",
     "@block65/webcrypto-web-push",
+    // Only its types.
+    "@slack/web-api",
     "@grpc/grpc-js",
     "@grpc/proto-loader",
     "@grpc/reflection",
@@ -74,6 +76,7 @@ const LAYERS = {
     "htmlparser2",
     "image-size",
     "jose",
+    "mime",
     "nodemailer",
     "openid-client",
     "pino",

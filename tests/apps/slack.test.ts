@@ -3,6 +3,9 @@
 import { afterAll, beforeAll, describe, expect } from "vitest";
 import { startServer } from "../harness/running-server.ts";
 import { appTests } from "./apps.ts";
+import { clickTests } from "./clicks.ts";
+import { lookUpTests } from "./look-ups.ts";
+import { messageTests } from "./messages.ts";
 import type { Scene } from "./scene.ts";
 import { webApiTests } from "./web-api.ts";
 import { webhookTests } from "./webhooks.ts";
@@ -30,3 +33,6 @@ afterAll(async () => {
 describe("webhooks", () => webhookTests(scene));
 describe("the Web API", () => webApiTests(scene));
 describe("apps", () => appTests(scene));
+describe("clicks", () => clickTests(scene));
+describe("messages", () => messageTests(scene));
+describe("look-ups", () => lookUpTests(scene));

@@ -139,7 +139,7 @@ export function webApiTests(scene: Scene): void {
 
     const { upload_url = "" } = await web.files.getUploadURLExternal({ filename: "a", length: 1 });
     expect(await post(upload_url.replace(/\.e/, ".f"), "a")).toBe("404 expired_url");
-    const large = web.files.getUploadURLExternal({ filename: "a", length: 50_000_000 });
+    const large = web.files.getUploadURLExternal({ filename: "a", length: 500_000_000 });
     expect(await wordOf(large)).toBe("file_too_large");
   });
 

@@ -1,5 +1,5 @@
 // A team with a room and a bot, and Slack's own clients, each pointed at the servers on loopback.
-import { addBotToken, BotTokenKind, ParleyClient } from "@parley/client";
+import { addBotToken, type BotScope, BotTokenKind, ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import type { Account, Ephemeral } from "@parley/protocol";
 import { App, type AppOptions, LogLevel } from "@slack/bolt";
@@ -35,6 +35,8 @@ export async function withBot(owner: ParleyClient, origin: string, commands: str
     ...{ account, name, roomId, roomName, token, appToken, hookPath, webWith },
     hook: origin + hookPath,
     web: webWith(token),
+    webThatMay: async (...scopes: BotScope[]) =>
+      webWith(await addBotToken(owner, account, { kind: BOT_TOKEN_KIND_API, scopes })),
     /** Not yet started. It stops with the test, whose own hook a concurrent test must give. */
     bolt(whenDone = onTestFinished, options: AppOptions = { socketMode: true, appToken }) {
       const app = new App({
@@ -61,6 +63,17 @@ export async function ephemeralsOf(client: ParleyClient): Promise<Ephemeral[]> {
   return seen;
 }
 
+/** The payloads that a started app gets from now on. It acknowledges each. */
+export async function listening(app: App): Promise<Record<string, unknown>[]> {
+  const bodies: Record<string, unknown>[] = [];
+  app.use(async ({ body, ack }) => {
+    bodies.push("event" in body ? body.event : body);
+    await ack?.();
+  });
+  await app.start();
+  return bodies;
+}
+
 /** The status and the text of the answer. */
 export async function post(url: string, body: unknown, headers: Record<string, string> = {}) {
   const sent = typeof body === "string" || body instanceof Uint8Array ? body : JSON.stringify(body);
@@ -75,6 +88,8 @@ export function wordOf(call: Promise<unknown>): Promise<string> {
     (cause) => cause.data?.error ?? String(cause),
   );
 }
+
+export const plain = (text: string) => ({ type: "plain_text" as const, text });
 
 export const APPROVAL = {
   text: "Deploy?",

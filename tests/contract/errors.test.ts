@@ -278,6 +278,7 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     const postIn = async (id: number, more = {}) => {
       const post = { roomId: id, body: "a", clientMessageId: `${world.log.lastIndex}`, ...more };
       await bot("post", post);
+      await bot("schedulePost", { dueAtMs: Math.floor(world.clock.wallMs()) + 1e9, ...post });
       await bot("updatePost", { seq: 1, ...post });
       await bot("postEphemeral", { accountId: annId, ...post });
     };
@@ -287,6 +288,8 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     await postIn(roomId, { threadRootSeq: UNKNOWN, seq: UNKNOWN });
     await postIn(roomId, { clientFileIds: ["unknown"] });
     const card = messageOf(Card, { sections: [{ framed: false, colour: "", parts: [BUTTONS] }] });
+    const soon = { roomId, body: "a", dueAtMs: Math.floor(world.clock.wallMs()) + 1e9 };
+    await withLimitsReached(() => bot("schedulePost", soon));
     const { message } = await asBot("post", { roomId, card, clientMessageId: "card" });
     await root("click", { roomId, seq: message?.seq ?? 0, action: "go" });
     await asRoot("muteMember", { roomId, username: "robot", muted: true });

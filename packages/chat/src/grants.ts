@@ -18,6 +18,7 @@ const {
   BOT_SCOPE_FILES: FILES,
   BOT_SCOPE_PEOPLE: PEOPLE,
   BOT_SCOPE_JOIN: JOIN,
+  BOT_SCOPE_EMAIL: EMAIL,
 } = BotScope;
 
 export const SCOPE_NAMES: ReadonlyMap<BotScope, string> = new Map([
@@ -27,7 +28,11 @@ export const SCOPE_NAMES: ReadonlyMap<BotScope, string> = new Map([
   [FILES, "files"],
   [PEOPLE, "people"],
   [JOIN, "join"],
+  [EMAIL, "email"],
 ]);
+
+/** Those of 0.3.0. A token has them unless it names its own, and never gains another. */
+export const DEFAULT_SCOPES: readonly BotScope[] = [WRITE, READ, REACT, FILES, PEOPLE, JOIN];
 
 /** The scopes take the bits below. */
 const KIND_SHIFT = 24;
@@ -37,10 +42,14 @@ const NEEDED: Readonly<Partial<Record<OperationName, BotScope>>> = {
   leaveRoom: ANY,
   listRooms: ANY,
   getAccount: ANY,
+  listEmoji: ANY,
+  getEmoji: ANY,
   send: WRITE,
   post: WRITE,
   updatePost: WRITE,
   postEphemeral: WRITE,
+  schedulePost: WRITE,
+  removeLater: WRITE,
   edit: WRITE,
   delete: WRITE,
   openDirect: WRITE,
@@ -66,6 +75,8 @@ const NEEDED: Readonly<Partial<Record<OperationName, BotScope>>> = {
   getPeople: PEOPLE,
   getAvatar: PEOPLE,
   listMembers: PEOPLE,
+  listUserGroups: PEOPLE,
+  listUserGroupMembers: PEOPLE,
   joinRoom: JOIN,
 };
 

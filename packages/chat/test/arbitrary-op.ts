@@ -422,6 +422,10 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     mentionsRoom: fc.boolean(),
     source: text("", "{}"),
   }),
+  op1("schedulePost", {
+    ...{ dueAtMs, roomId, body: text("beep"), card, threadRootSeq, source: text("", "{}") },
+    ...{ mentionIds: fc.array(accountId, { maxLength: 2 }), mentionsRoom: fc.boolean() },
+  }),
   op1("updatePost", { roomId, seq, body: text("boop"), card, source: text("", "{}") }),
   op1("setLinkPreviews", { enabled: fc.boolean(), requestId: fc.constant("") }),
   op1("removeLinkPreviews", { roomId, seq, requestId: fc.constant("") }),

@@ -3,12 +3,15 @@
 import {
   type Card,
   type CardButton,
+  type CardChoice,
   type CardPart,
   CardPartKind,
   type CardSpan,
 } from "./generated/parley/v1/types.ts";
 
 const ELLIPSIS = "…";
+/** The label of a menu of actions, which keeps no choice. */
+export const OVERFLOW_LABEL = ELLIPSIS;
 
 /** Where a card's links may lead. */
 export function isCardUrl(url: string): boolean {
@@ -42,6 +45,13 @@ export function actionsOf(card: Card): Pick<CardButton, "label" | "action" | "co
     ...button.choices.map((choice) => ({ ...choice, confirm: button.confirm })),
   ]);
   return all.filter(({ action }) => action !== "");
+}
+
+/** The menu's latest choice among these actions, or else the one whose label it shows. */
+export function choiceIn(menu: CardButton, chosen: readonly string[]): CardChoice | undefined {
+  if (menu.label === OVERFLOW_LABEL) return undefined;
+  const own = chosen.flatMap((action) => menu.choices.find((one) => one.action === action) ?? []);
+  return own.at(-1) ?? menu.choices.find(({ label }) => label === menu.label);
 }
 
 /** Only links, code blocks and quotations keep their Markdown. */

@@ -208,6 +208,7 @@ export const COVERAGE = [
   "app-events-ignored",
   "later-sent",
   "later-edited",
+  "later-by-bots",
   "later-kept",
   "later-reminded",
   "later-fired-in-vain",

@@ -65,7 +65,7 @@ function partsOfBlock(draft: Draft, block: Fields): CardPart[] {
     case "rich_text":
       return partsOfRichText(draft, block);
     case "markdown":
-      return partsOfMarkdown(draft.text(block.text));
+      return partsOfMarkdown(draft.text(block.text), draft);
     case "table":
       return tableOf(draft, block.rows);
     default: {

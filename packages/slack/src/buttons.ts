@@ -1,6 +1,7 @@
 // Buttons and menus. A button's action is what Slack would send for it, as JSON. So a click needs
 // nothing but the card.
 import { type CardButton, CardButtonStyle, type CardPart, CardPartKind } from "@parley/protocol";
+import { OVERFLOW_LABEL } from "@parley/protocol/cards";
 import { type Draft, partWith, urlOf } from "./draft.ts";
 import { spansOfMrkdwn } from "./mrkdwn.ts";
 import { type Fields, fieldsOf, isFields, textOf } from "./values.ts";
@@ -26,7 +27,9 @@ function buttonOf(draft: Draft, element: Fields, place: Fields, at: number): Car
     ? { name: draft.text(element.name) }
     : { action_id: draft.text(element.action_id) || `${place.block_id}-${at}` };
   const actionOf = (fields: Fields) => JSON.stringify({ type, ...place, ...name, ...fields });
-  const label = wordsOf(draft, element.text ?? element.placeholder);
+  const initial = fieldsOf(element.initial_option ?? draft.list(element.selected_options)[0]);
+  const label = wordsOf(draft, initial.text ?? element.text ?? element.placeholder);
+  const menuLabel = type === "overflow" ? OVERFLOW_LABEL : "Choose";
   const url = urlOf(element.url);
   const groups = draft.list(element.option_groups).map(({ options }) => options);
   const choices = [element.options, ...groups].flatMap((options) => draft.list(options));
@@ -34,9 +37,9 @@ function buttonOf(draft: Draft, element: Fields, place: Fields, at: number): Car
   const value = draft.text(element.value);
   const isPressed = type === "button" && url === "";
   return {
-    label: label || (choices.length > 0 ? "…" : draft.text(type).replaceAll("_", " ")),
+    label: label || (choices.length > 0 ? menuLabel : draft.text(type).replaceAll("_", " ")),
     url,
-    action: isPressed ? actionOf({ value, text: plainText(label) }) : "",
+    action: isPressed ? actionOf({ value, text: asWritten(element.text) }) : "",
     style: STYLES.get(element.style) ?? CardButtonStyle.CARD_BUTTON_STYLE_UNSPECIFIED,
     confirm: [title, text]
       .map((one) => wordsOf(draft, one))
@@ -46,18 +49,20 @@ function buttonOf(draft: Draft, element: Fields, place: Fields, at: number): Car
       const [words, value] = [wordsOf(draft, option.text), draft.text(option.value)];
       const chosen = isLegacy
         ? { selected_options: [{ value }] }
-        : { selected_option: { text: plainText(words), value } };
+        : { selected_option: { text: asWritten(option.text), value } };
       return { label: words, action: MENUS.includes(type) ? actionOf(chosen) : "" };
     }),
   };
 }
 
-function plainText(text: string): Fields {
-  return { type: "plain_text", text };
+/** Apps compare it with what they sent. */
+export function asWritten(given: unknown): Fields {
+  const { type = "plain_text", text = given, emoji } = fieldsOf(given);
+  return { type: textOf(type), text: textOf(text), ...(typeof emoji === "boolean" && { emoji }) };
 }
 
 /** Of a text object, or of a string. */
-function wordsOf(draft: Draft, given: unknown): string {
+export function wordsOf(draft: Draft, given: unknown): string {
   const text = draft.text(isFields(given) ? given.text : given);
   return spansOfMrkdwn(draft, text, fieldsOf(given).type === "mrkdwn" ? "label" : "plain")
     .map((one) => one.text)

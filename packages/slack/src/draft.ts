@@ -25,6 +25,8 @@ export interface Names {
   /** By Slack's id, or by username. */
   person(idOrName: string): { readonly accountId: number; readonly username: string } | undefined;
   room(id: string): { readonly id: number; readonly name: string } | undefined;
+  /** By Slack's id, or by name. */
+  group?(idOrName: string): { readonly id: number; readonly name: string } | undefined;
 }
 
 export const NO_NAMES: Names = { person: () => undefined, room: () => undefined };
@@ -65,9 +67,17 @@ export class Draft {
   /** `label` is what the sender calls somebody whom we don't know. */
   mention(idOrName: string, label = idOrName): CardSpan {
     const person = this.names.person(idOrName);
-    if (person === undefined) return span(`@${label.replace(/^@/, "")}`);
+    if (person === undefined) return this.mentionGroup(idOrName, label);
     this.mentionIds.add(person.accountId);
     return span(`@${person.username}`, { accountId: person.accountId });
+  }
+
+  /** A tool that was set up for Slack has Slack's id, so the label counts too. */
+  mentionGroup(idOrName: string, label: string): CardSpan {
+    const name = label.replace(/^@/, "");
+    const group = this.names.group?.(idOrName) ?? this.names.group?.(name);
+    if (group !== undefined) this.mentionIds.add(group.id);
+    return span(`@${group?.name ?? (name || "group")}`);
   }
 
   /** `word` is `here`, `channel` or `everyone`. */

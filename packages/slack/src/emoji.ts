@@ -11,6 +11,7 @@ const { default: GITHUB } = await import("emojibase-data/en/shortcodes/github.js
 
 const AS_PICTURE = /\ufe0f/g;
 const TONE = /\p{EMod}/u;
+const EMOJI = /\p{RGI_Emoji}/gv;
 const BY_NAME = new Map<string, string>();
 /** By the emoji without its variation selectors. */
 const NAMES = new Map<string, string>();
@@ -33,8 +34,17 @@ export function emojiNamed(name: string): string | undefined {
   return emoji?.replace(/^(\p{EBase})\ufe0f?/u, `$1${modifier}`);
 }
 
-/** An emoji that has no name stands for itself. */
+/** Each emoji in the text becomes `:name:`. */
+export function withEmojiNames(text: string): string {
+  return text.replace(EMOJI, (emoji) => {
+    const name = nameOfEmoji(emoji);
+    return name === emoji ? emoji : `:${name}:`;
+  });
+}
+
+/** An emoji that has no name stands for itself. One of the team's own is stored as `:name:`. */
 export function nameOfEmoji(emoji: string): string {
+  if (/^:.+:$/.test(emoji)) return emoji.slice(1, -1);
   const name = NAMES.get(emoji.replace(AS_PICTURE, "").replace(TONE, ""));
   const tone = NAMES.get(TONE.exec(emoji)?.[0] ?? "");
   return name === undefined ? emoji : tone === undefined ? name : `${name}::${tone}`;

@@ -108,6 +108,20 @@ export function spansOfMrkdwn(draft: Draft, text: string, markup: Markup = "all"
   return styled(tokens);
 }
 
+/** For Markdown's prose, in which only Slack's mentions and emoji are still to be read. */
+export function spansOfReferences(draft: Draft, text: string): CardSpan[] {
+  const spans: CardSpan[] = [];
+  let end = 0;
+  for (const { 0: source, index, groups = {} } of text.matchAll(TOKEN)) {
+    const { bracketed = "", emoji } = groups;
+    if (emoji === undefined && !/^[@#!]/.test(bracketed)) continue;
+    const found = emoji ? [span(emojiNamed(emoji) ?? source)] : referenceOf(draft, bracketed);
+    spans.push(span(text.slice(end, index)), ...(found ?? [span(source)]));
+    end = index + source.length;
+  }
+  return [...spans, span(text.slice(end))];
+}
+
 function styled(tokens: readonly Token[]): CardSpan[] {
   const on = { bold: false, italic: false, struck: false };
   return tokens.flatMap((token) => {
@@ -152,10 +166,10 @@ function referenceOf(draft: Draft, inside: string): CardSpan[] | undefined {
   if (/^@[\p{L}\p{M}\p{N}._-]+$/u.test(target)) return [draft.mention(rest, label || rest)];
   if (/^#[A-Z\d]{9,}$/.test(target)) return [draft.room(rest, label)];
   if (target.startsWith("!")) {
-    const [word = "", seconds, , link] = rest.split("^");
+    const [word = "", detail = "", , link] = rest.split("^");
     if (EVERYBODY.includes(word)) return [draft.mentionAll(word)];
-    if (word === "subteam") return [span(`@${label.replace(/^@/, "") || "group"}`)];
-    return word === "date" ? [{ ...timeSpan(seconds, label), url: urlOf(link) }] : undefined;
+    if (word === "subteam") return [draft.mentionGroup(detail, label)];
+    return word === "date" ? [{ ...timeSpan(detail, label), url: urlOf(link) }] : undefined;
   }
   const url = urlOf(target);
   if (url === "") return undefined;

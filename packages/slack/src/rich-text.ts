@@ -3,6 +3,7 @@ import { type CardPart, CardPartKind, type CardSpan } from "@parley/protocol";
 import { parse, type Syntax } from "@parley/protocol/text";
 import { type Draft, partOf, partWith, rowOf, type Style, span, timeSpan, urlOf } from "./draft.ts";
 import { emojiNamed } from "./emoji.ts";
+import { spansOfReferences } from "./mrkdwn.ts";
 import { type Fields, fieldsOf, isTrue, textOf } from "./values.ts";
 
 const {
@@ -57,7 +58,7 @@ function leafOf(draft: Draft, element: Fields): CardSpan {
     case "broadcast":
       return draft.mentionAll(text("range"));
     case "usergroup":
-      return span("@group");
+      return draft.mentionGroup(text("usergroup_id"), "");
     case "date":
       return timeSpan(element.timestamp, text("fallback"));
     default:
@@ -75,14 +76,16 @@ const STYLES: Readonly<Record<string, Style>> = {
   pre: { code: true },
 };
 
-export function partsOfMarkdown(text: string): CardPart[] {
+/** With a draft, Slack's mentions and emoji in it count. */
+export function partsOfMarkdown(text: string, draft?: Draft): CardPart[] {
   return parse(text).flatMap((node) => {
-    if (typeof node === "string") return partOf(TEXT, [span(node)]);
+    if (typeof node === "string") return partOf(TEXT, flat(draft, node));
     if (node.kind === "pre") return partOf(CODE, [span(node.children[0])]);
     if (node.kind === "hr") return partWith({ kind: DIVIDER });
-    if (node.kind !== "table") return partOf(node.kind === "blockquote" ? QUOTE : TEXT, flat(node));
+    if (node.kind !== "table")
+      return partOf(node.kind === "blockquote" ? QUOTE : TEXT, flat(draft, node));
     const rows = childrenOf(node).flatMap(childrenOf);
-    const cellsOf = (row: Syntax) => childrenOf(row).map((cell) => flat(cell));
+    const cellsOf = (row: Syntax) => childrenOf(row).map((cell) => flat(draft, cell));
     return partWith({ kind: TABLE, rows: rows.map((row) => rowOf(cellsOf(row))) });
   });
 }
@@ -92,13 +95,19 @@ function childrenOf(node: Syntax): Syntax[] {
 }
 
 /** Each block within begins a line. `depth` is that of the lists around it. */
-function flat(node: Syntax, style: Style = {}, depth = 0): CardSpan[] {
-  if (typeof node === "string") return [span(node, style)];
+function flat(draft: Draft | undefined, node: Syntax, style: Style = {}, depth = 0): CardSpan[] {
+  if (typeof node === "string") {
+    const isProse = draft !== undefined && !style.code && !style.url;
+    return (isProse ? spansOfReferences(draft, node) : [span(node)]).map((it) => ({
+      ...it,
+      ...style,
+    }));
+  }
   const own = node.kind === "a" ? { url: urlOf(node.url) } : STYLES[node.kind];
   const inner = depth + Number(node.kind === "li");
   const inside = node.children.flatMap((child, at) => {
     const isBlock = at > 0 && typeof child !== "string" && ["p", "pre"].includes(child.kind);
-    return [span(isBlock ? "\n" : ""), ...flat(child, { ...style, ...own }, inner)];
+    return [span(isBlock ? "\n" : ""), ...flat(draft, child, { ...style, ...own }, inner)];
   });
   if (node.kind !== "li") return inside;
   const box = node.isDone === undefined ? "•" : node.isDone ? "☑" : "☐";

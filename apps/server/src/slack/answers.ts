@@ -7,18 +7,17 @@ import { type Fields, textOf } from "@parley/slack/values";
 import type { WebSocket } from "ws";
 import { bearerOf, type Exchange } from "../http/exchange.ts";
 import { argumentsOf } from "./arguments.ts";
-import { type Bot, findOwnRoom, type Method } from "./call.ts";
+import { type Bot, findOwnRoom } from "./call.ts";
 import { sourceOf } from "./content.ts";
 import { SlackError, saying, slackErrorOf } from "./errors.ts";
-import { CHAT_METHODS } from "./methods/chat.ts";
-import { CONVERSATION_METHODS } from "./methods/conversations.ts";
-import { FILE_METHODS, giveFile, takeUpload } from "./methods/files.ts";
-import { USER_METHODS } from "./methods/users.ts";
+import { METHODS } from "./methods/index.ts";
+import { givePicture } from "./pictures.ts";
 import { postSource } from "./posting.ts";
 import { respond } from "./responses.ts";
 import type { SlackParts } from "./routes.ts";
-import { openConnection, serveApp } from "./socket-mode.ts";
+import { OPEN_CONNECTION, serveApp } from "./socket-mode.ts";
 import { redeem } from "./tickets.ts";
+import { giveFile, takeUpload } from "./transfers.ts";
 
 const {
   BOT_TOKEN_KIND_API: API,
@@ -28,19 +27,8 @@ const {
 
 /** How long a request waits for a leader. It spans an election, and Gitea hangs up after 5 s. */
 const PATIENCE_MS = 4_000;
-const OPEN_CONNECTION = "apps.connections.open";
 /** The close code for a refusal (RFC 6455, 7.4.1). */
 const POLICY_VIOLATION = 1008;
-
-const METHODS: ReadonlyMap<string, Method> = new Map(
-  Object.entries({
-    ...CHAT_METHODS,
-    ...CONVERSATION_METHODS,
-    ...USER_METHODS,
-    ...FILE_METHODS,
-    [OPEN_CONNECTION]: openConnection,
-  }),
-);
 
 /** Of the routes that answer with a word. Any other word gets 400. */
 const STATUSES: Readonly<Record<string, number>> = {
@@ -82,10 +70,10 @@ async function runMethod(exchange: Exchange, parts: SlackParts): Promise<Fields>
   const bot = await botWith(token, kind, exchange, parts);
   return await noting(bot, /^[\w.]{1,64}$/.test(name) ? name : "call", async () => {
     if (method === undefined) throw new SlackError("unknown_method");
-    if (kind !== (name === OPEN_CONNECTION ? APP : API) && name !== "auth.test") {
+    if (kind !== (method === OPEN_CONNECTION ? APP : API) && name !== "auth.test") {
       throw new SlackError("not_allowed_token_type");
     }
-    return await method({ ...bot, args, idempotencyKey: keyOf(exchange) });
+    return await method.run({ ...bot, args, idempotencyKey: keyOf(exchange) });
   });
 }
 
@@ -129,9 +117,17 @@ export function response(exchange: Exchange, parts: SlackParts): Promise<void> {
 export function upload(exchange: Exchange, parts: SlackParts): Promise<void> {
   const take = async () => {
     const { ticket, bot } = await holderOf("uploads", exchange, parts);
-    await takeUpload(exchange, bot, ticket.fileId, ticket.name);
+    await takeUpload(exchange, bot, ticket);
   };
   return inWords(exchange, take());
+}
+
+export function picture(exchange: Exchange, parts: SlackParts): Promise<void> {
+  const give = async () => {
+    const { ticket, bot } = await holderOf("pictures", exchange, parts);
+    await givePicture(exchange, bot, ticket);
+  };
+  return inWords(exchange, give());
 }
 
 export function download(exchange: Exchange, parts: SlackParts): Promise<void> {
@@ -189,7 +185,7 @@ async function botWith(token: string, kind: BotTokenKind, exchange: Exchange, pa
   return botOf(bots, { ...caller, identity }, exchange, parts);
 }
 
-async function holderOf<Use extends "uploads" | "responses">(
+async function holderOf<Use extends "uploads" | "responses" | "pictures">(
   use: Use,
   exchange: Exchange,
   parts: SlackParts,

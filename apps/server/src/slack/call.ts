@@ -1,10 +1,11 @@
 // One request of a bot, and the lookups that many methods share.
 
-import { CACHED_EPOCHS, revisionRanges } from "@parley/chat";
+import { CACHED_EPOCHS, CACHED_USER_GROUPS, revisionRanges } from "@parley/chat";
 import { type Post, postsById, roomForBot } from "@parley/chat/apps";
 import type { BotCaller, BotGateway } from "@parley/chat/service";
 import { cleanUsername, foldName } from "@parley/chat/text";
 import { LIMITS, type Room, RoomVisibility } from "@parley/protocol";
+import type { Names } from "@parley/slack";
 import { type Fields, textOf } from "@parley/slack/values";
 import { type Content, contentOf, type Source } from "./content.ts";
 import { SlackError } from "./errors.ts";
@@ -28,15 +29,22 @@ export interface Call extends Bot {
   readonly idempotencyKey?: string;
 }
 
-/** Returns the answer's fields, without `ok`. */
-export type Method = (call: Call) => Promise<Fields>;
-
 /** By Slack's id, or by username. A deleted account has only its id. */
 export function personOf({ bots: { accessCache } }: Bot, idOrName: string) {
   const accountId = numberOf("UWB", idOrName);
   if (accountId !== undefined) return accessCache.account(accountId);
   if (idOrName.length > LIMITS.usernameBytesMax) return undefined;
   return accessCache.accountByKey(foldName(cleanUsername(idOrName)));
+}
+
+/** By Slack's id, or by name. */
+export function groupOf({ bots }: Bot, idOrName: string) {
+  if (idOrName.length > LIMITS.usernameBytesMax) return undefined;
+  const [wantedId, key] = [numberOf("S", idOrName), foldName(idOrName)];
+  for (const [id, { nameKey }] of CACHED_USER_GROUPS.in(bots.accessCache)) {
+    if (id === wantedId || nameKey === key) return { id, name: nameKey };
+  }
+  return undefined;
 }
 
 export function requiredPerson(bot: Bot, given: unknown) {
@@ -90,25 +98,32 @@ export async function findPost(
   return posts.find(({ message }) => tsOf(message) === ts.text);
 }
 
-/** The node must be current. */
-export async function livePost(bot: Bot, roomId: number, given: unknown, word: string) {
-  const post = await findPost(bot, roomId, given);
-  if (post === undefined || post.message.deleted) throw new SlackError(word);
+/** The message with this `ts` in the room of the argument `channel`. */
+export async function namedPost(call: Call, ts: unknown): Promise<Post> {
+  await call.bots.becomeCurrent(call.caller);
+  const post = await findPost(call, await ownRoom(call, call.args.channel), ts);
+  if (post === undefined || post.message.deleted) throw new SlackError("message_not_found");
   return post;
 }
 
-/** Converts it, with the names that the bot may know. `args` say how its text is read. */
+/** `args` say how its text is read. */
 export async function contentFor(bot: Bot, source: Source, args: Fields): Promise<Content> {
+  return contentOf(source, args, await namesIn(bot, source));
+}
+
+/** Those that the bot may know, for converting what it has written. */
+export async function namesIn(bot: Bot, source: object): Promise<Names> {
   const rooms = new Map<string, Room | undefined>();
   for (const [id] of JSON.stringify(source).matchAll(ROOM_REFERENCE)) {
     if (rooms.size === NAMED_ROOMS_MAX) break;
     if (!rooms.has(id)) rooms.set(id, await findRoom(bot, id));
   }
-  return contentOf(source, args, {
+  return {
     room: (id) => rooms.get(id),
+    group: (idOrName) => groupOf(bot, idOrName),
     person(idOrName) {
       const person = personOf(bot, idOrName);
       return person?.deleted ? undefined : person;
     },
-  });
+  };
 }

@@ -41,12 +41,17 @@ export function sourceOf(args: Fields): Source {
   const blocks = cleanBlocks([args.blocks, markdown].flat());
   const attachments = cleanAttachments(args.attachments);
   return {
-    text: textOf(args.text),
+    text: textOf(args.text) || markdownIn(blocks),
     blocks: blocks.length === 0 ? undefined : blocks,
     attachments: attachments.length === 0 ? undefined : attachments,
     username: cutToBytes(textOf(args.username).replace(/\s+/g, " ").trim(), 64) || undefined,
     metadata: isFields(args.metadata) ? args.metadata : undefined,
   };
+}
+
+/** Apps read their own answers back from the text. */
+function markdownIn(blocks: readonly Fields[]): string {
+  return blocks.flatMap(({ type, text }) => (type === "markdown" ? textOf(text) : [])).join("\n\n");
 }
 
 /** The body is empty if there is nothing to see. `args` say how the text is read. */

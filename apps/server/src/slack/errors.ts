@@ -59,6 +59,7 @@ export function slackErrorOf(cause: unknown, words: Words = {}): SlackError {
   if (code === StatusCode.UNAVAILABLE || PASSING.includes(reason)) {
     return new SlackError("service_unavailable", message, retryAfterS);
   }
+  if (subject === "archived") return new SlackError("is_archived", message);
   if (subject === "scope") return new SlackError("missing_scope", message);
   return new SlackError(words[reason] ?? WORDS[reason] ?? "invalid_arguments", message);
 }

@@ -3,8 +3,8 @@ import type { AccessCache } from "@parley/chat";
 import type { Stamp } from "@parley/chat/apps";
 import { RoomVisibility } from "@parley/protocol";
 
-/** Users, bots, apps, channels, direct rooms, files and teams. */
-type Letter = "U" | "B" | "A" | "C" | "D" | "F" | "T";
+/** Users, bots, apps, channels, direct rooms, files, teams, groups and scheduled messages. */
+type Letter = "U" | "B" | "A" | "C" | "D" | "F" | "T" | "S" | "Q";
 
 const ID_DIGITS = 7;
 const TS_IDS = 1_000_000;
@@ -12,6 +12,7 @@ const TS_IDS = 1_000_000;
 const TS_CANDIDATES_MAX = 1_000;
 
 export const TEAM_ID = idOf("T", 1);
+export const TEAM_DOMAIN = "parley";
 
 export function idOf(letter: Letter, number: number): string {
   return `${letter}0${number.toString(36).toUpperCase().padStart(ID_DIGITS, "0")}`;
@@ -42,6 +43,15 @@ export function channelIdOf(accessCache: AccessCache, roomId: number): string {
  */
 export function tsOf({ id, sentAtMs }: Stamp): string {
   return `${Math.floor(sentAtMs / 1_000)}.${String(id % TS_IDS).padStart(6, "0")}`;
+}
+
+/** An ephemeral message's id is a UUIDv7, unless a bot has chosen it through Parley's own API. */
+export function tsOfEphemeral(id: string): string {
+  const hex = id.replaceAll("-", "");
+  const [sentAtMs = 0, last = 0] = [hex.slice(0, 12), hex.slice(-8)].map(
+    (it) => Number(`0x${it}`) || 0,
+  );
+  return tsOf({ id: last, sentAtMs });
 }
 
 export interface Ts {

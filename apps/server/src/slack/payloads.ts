@@ -1,15 +1,13 @@
-// What an app is sent: events, commands and clicks. They are the same over a socket and over HTTP.
+// What an app is sent: its events. They are the same over a socket and over HTTP.
 
 import { firstRestoredRevision } from "@parley/chat";
 import type { AppEvent } from "@parley/chat/apps";
-import { postAt } from "@parley/chat/apps";
-import type { Interaction } from "@parley/protocol";
-import { nameOfEmoji, slackActionOf } from "@parley/slack";
+import { nameOfEmoji } from "@parley/slack";
 import type { Fields } from "@parley/slack/values";
-import { type Bot, channelOf, findRoom } from "./call.ts";
+import { type Bot, channelOf } from "./call.ts";
 import { channelTypeOf, idOf, TEAM_ID, tsOf } from "./ids.ts";
-import { authorOf, escaped, messageOf, secondsOf, textOf } from "./objects.ts";
-import { urlWith } from "./tickets.ts";
+import { markupOf } from "./markup.ts";
+import { authorOf, messageOf, secondsOf } from "./objects.ts";
 
 /** One, except for a mention from before 0.4.0, which is two. */
 export function payloadsOfEvent(bot: Bot, happening: AppEvent): Fields[] {
@@ -53,7 +51,10 @@ function eventsOf(bot: Bot, happening: AppEvent): Fields[] {
       return isCalled ? [sent, { ...sent, type: "app_mention", subtype: undefined }] : [sent];
     }
     case "edited": {
-      const previous_message = { ...before, text: textOf(bot, { ...message, body: detail }) };
+      const previous_message = {
+        ...before,
+        text: markupOf(bot, { ...message, body: detail }, post.rooms),
+      };
       const edited = { message: messageOf(bot, post), previous_message };
       return [{ ...change, subtype: "message_changed", ...edited }];
     }
@@ -73,43 +74,4 @@ function eventsOf(bot: Bot, happening: AppEvent): Fields[] {
         },
       ];
   }
-}
-
-/** `bot` must be one that only answers, so that the address outlives the app's token. */
-export async function payloadOfInteraction(bot: Bot, interaction: Interaction): Promise<Fields> {
-  const { botId, command, text, action, ...asked } = interaction;
-  const { accountId, roomId, seq } = asked;
-  const name = bot.bots.accessCache.account(accountId)?.username ?? "";
-  const [user, id] = [idOf("U", accountId), channelOf(bot, roomId)];
-  const channel = { id, name: (await findRoom(bot, id))?.name || "directmessage" };
-  const common = {
-    api_app_id: idOf("A", botId),
-    response_url: urlWith(bot, "responses", asked),
-    trigger_id: asked.requestId,
-  };
-  if (command !== "") {
-    return {
-      ...{ command: `/${command}`, text: escaped(text), user_id: user, user_name: name },
-      ...{ channel_id: id, channel_name: channel.name, team_id: TEAM_ID, team_domain: "parley" },
-      ...{ is_enterprise_install: "false", ...common },
-    };
-  }
-  const post = seq === 0 ? undefined : await bot.bots.ask(postAt, { roomId, seq }, bot.caller);
-  const message = post && messageOf(bot, post);
-  const { callback_id, ...pressed } = slackActionOf(action);
-  const action_ts = (bot.bots.clock.wallMs() / 1_000).toFixed(6);
-  const who = { user: { id: user, username: name, name, team_id: TEAM_ID }, channel };
-  const click = { ...who, team: { id: TEAM_ID, domain: "parley" }, is_enterprise_install: false };
-  const actions = [{ ...pressed, action_ts }];
-  if (callback_id !== undefined) {
-    const legacy = { callback_id, action_ts, message_ts: message?.ts, original_message: message };
-    return { type: "interactive_message", ...click, ...legacy, actions, ...common };
-  }
-  const container = {
-    type: "message",
-    message_ts: message?.ts,
-    channel_id: id,
-    is_ephemeral: !post,
-  };
-  return { type: "block_actions", ...click, container, message, actions, ...common };
 }

@@ -1,12 +1,14 @@
 // Stores a sender's message. Slack's senders give it no id, so this is where it gets one: from the
 // header `Idempotency-Key`, from an earlier try whose outcome is unknown, or a new one.
 import { createHash, randomUUID } from "node:crypto";
+import { STATE_VERSION_0_4_0 } from "@parley/chat";
 import type { Post } from "@parley/chat/apps";
-import { dropOldest, ParleyError, type PostRequest } from "@parley/protocol";
-import { isAbsent } from "@parley/slack/values";
-import { type Call, contentFor, findPost } from "./call.ts";
+import { dropOldest, ParleyError, type PostRequest, roomCopyId } from "@parley/protocol";
+import { isAbsent, isTrue, textOf } from "@parley/slack/values";
+import { type Bot, type Call, contentFor, findPost, ownRoom, requiredPerson } from "./call.ts";
 import type { Source } from "./content.ts";
 import { SlackError, saying } from "./errors.ts";
+import { numberOf } from "./ids.ts";
 
 /** Node's client for Slack retries for so long. */
 const IN_DOUBT_MS_MAX = 30 * 60_000;
@@ -18,6 +20,18 @@ const IN_DOUBT_MAX = 4_096;
  * ever, and tomorrow's equal alert would vanish.
  */
 const inDoubt = new Map<string, { readonly id: string; readonly untilMs: number }>();
+
+/** The argument `channel` of a post may also be a person, for the direct room with them. */
+export async function roomToPostIn(call: Call, given: unknown): Promise<number> {
+  const { bots, caller } = call;
+  const channel = textOf(given).trim();
+  if (!channel.startsWith("@") && numberOf("UW", channel) === undefined) {
+    return await ownRoom(call, channel);
+  }
+  await bots.becomeCurrent(caller);
+  const { username } = requiredPerson(call, channel);
+  return (await bots.call("openDirect", { username }, caller)).room?.id ?? 0;
+}
 
 /** `threadRootSeq` counts if the arguments have no `thread_ts`. */
 export async function postSource(
@@ -41,7 +55,16 @@ export async function postSource(
     if (!call.idempotencyKey) inDoubt.set(fingerprint(), { id: clientMessageId, untilMs });
     dropOldest(inDoubt, IN_DOUBT_MAX);
   };
-  const posted = bots.call("post", { ...request, clientMessageId }, caller).catch((cause) => {
+  const post = async () => {
+    const reply = await bots.call("post", { ...request, clientMessageId }, caller);
+    const replyToSeq = request.threadRootSeq ?? 0;
+    if (isTrue(args.reply_broadcast) && replyToSeq > 0 && hasRoomCopies(call)) {
+      const copy = { ...content, roomId: place.roomId, replyToSeq };
+      await bots.call("post", { ...copy, clientMessageId: roomCopyId(clientMessageId) }, caller);
+    }
+    return reply;
+  };
+  const posted = post().catch((cause) => {
     // Even if this try wrote nothing, the one before it may have.
     if (cause instanceof ParleyError && (cause.retryAfterMs > 0 || caller.signal?.aborted)) doubt();
     throw cause;
@@ -49,7 +72,11 @@ export async function postSource(
   const { message } = await saying({ MESSAGE_NOT_FOUND: "thread_not_found" }, posted);
   // The sender has hung up, and will take that for a failure.
   if (caller.signal?.aborted) doubt();
-  return { message, source: request.source, root: thread?.root } as Post;
+  return { message, source: request.source, root: thread?.root, rooms: new Map() } as Post;
+}
+
+function hasRoomCopies({ bots }: Bot): boolean {
+  return bots.accessCache.stateVersion >= STATE_VERSION_0_4_0;
 }
 
 /** A reply to a reply goes to its root. */

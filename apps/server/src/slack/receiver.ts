@@ -4,8 +4,8 @@ import type { AppReceiver, BotGateway } from "@parley/chat/service";
 import { LIMITS, type ParleyError } from "@parley/protocol";
 import type { Fields } from "@parley/slack/values";
 import type { Bot } from "./call.ts";
-import { payloadOfInteraction, payloadsOfEvent } from "./payloads.ts";
-import { respond } from "./responses.ts";
+import { deliveryOf } from "./interactions.ts";
+import { payloadsOfEvent } from "./payloads.ts";
 
 export type Kind = "events_api" | "slash_commands" | "interactive";
 
@@ -39,9 +39,9 @@ export function receiverOf(
       }
     },
     async interaction(interaction, signal) {
-      const kind = interaction.command === "" ? "interactive" : "slash_commands";
-      const args = await to.carry(kind, await payloadOfInteraction(bot(), interaction), 0, signal);
-      if (kind === "slash_commands") await respond({ ...bot(), args }, interaction, true);
+      const { kind, payload, take } = await deliveryOf(bot(), interaction);
+      const answer = await to.carry(kind, payload, 0, signal);
+      await take?.(bot(), answer);
     },
     probe: (signal) => to.probe(signal),
     end: (error) => to.end(error),

@@ -1,15 +1,25 @@
 // What an app answers to a command or a click: with its acknowledgement, or at its `response_url`.
 import type { Card, Interaction } from "@parley/protocol";
-import { isTrue } from "@parley/slack/values";
+import { isAbsent, isTrue } from "@parley/slack/values";
 import { type Call, contentFor } from "./call.ts";
 import { sourceOf } from "./content.ts";
 import { SlackError } from "./errors.ts";
 import { postSource } from "./posting.ts";
 
 /** Who is answered, where, and from which message. */
-export type Asked = Omit<Interaction, "botId" | "text" | "command" | "action">;
+export type Asked = Pick<
+  Interaction,
+  "accountId" | "roomId" | "threadRootSeq" | "seq" | "ephemeralId" | "requestId"
+>;
 
-/** Unless it says otherwise, only the person who asked sees the answer. */
+/** After a click it does, unless the answer is meant for other readers than the clicked message. */
+function replacesOriginal({ args }: Call, { seq, ephemeralId }: Asked): boolean {
+  if (!isAbsent(args.replace_original)) return isTrue(args.replace_original);
+  if (seq > 0) return args.response_type !== "ephemeral";
+  return ephemeralId !== "" && args.response_type !== "in_channel";
+}
+
+/** Unless it says otherwise, only the person who asked sees a new answer. */
 export async function respond(call: Call, asked: Asked, isAcknowledgement = false): Promise<void> {
   const { bots, caller, args } = call;
   const { roomId, accountId, threadRootSeq, seq } = asked;
@@ -17,7 +27,7 @@ export async function respond(call: Call, asked: Asked, isAcknowledgement = fals
   const originalId = asked.ephemeralId || asked.requestId;
   const whisper = (fields: { id?: string; body?: string; card?: Card | undefined }) =>
     bots.call("postEphemeral", { roomId, accountId, threadRootSeq, ...fields }, caller);
-  const [deletes, replaces] = [isTrue(args.delete_original), isTrue(args.replace_original)];
+  const [deletes, replaces] = [isTrue(args.delete_original), replacesOriginal(call, asked)];
   if (deletes && seq > 0) await bots.call("delete", { roomId, seqs: [seq] }, caller);
   else if (deletes) await whisper({ id: originalId });
   const written = sourceOf(args);
@@ -28,5 +38,8 @@ export async function respond(call: Call, asked: Asked, isAcknowledgement = fals
     await bots.call("updatePost", { roomId, seq, body, card, source }, caller);
   } else if (args.response_type === "in_channel") {
     await postSource(call, { roomId, threadRootSeq }, written);
-  } else await whisper({ id: replaces || isAcknowledgement ? originalId : "", body, card });
+  } else {
+    const isFirst = isAcknowledgement && asked.ephemeralId === "";
+    await whisper({ id: replaces || isFirst ? originalId : "", body, card });
+  }
 }

@@ -13,7 +13,8 @@ export interface SlackParts {
 }
 
 const BODY_BYTES_MAX = LIMITS.clientFrameBytesMax;
-const FORM_BYTES = 64 * 1024;
+/** What a form has besides its file. */
+export const FORM_BYTES = 64 * 1024;
 
 let loaded: Promise<typeof import("./answers.ts")> | undefined;
 function answers() {
@@ -21,7 +22,7 @@ function answers() {
   return loaded;
 }
 
-function by(name: "webApi" | "webhook" | "response" | "upload" | "download") {
+function by(name: "webApi" | "webhook" | "response" | "upload" | "download" | "picture") {
   const answer: Route<SlackParts>["answer"] = async (exchange, parts) =>
     (await answers())[name](exchange, parts);
   return answer;
@@ -71,8 +72,8 @@ export const SLACK_ROUTES: readonly Route<SlackParts>[] = [
     method: "POST",
     path: "/slack/uploads/:ticket",
     summary: "Takes a file's bytes, at the address that `files.getUploadURLExternal` gives.",
-    bodyBytesMax: LIMITS.fileBytesMax + FORM_BYTES,
-    timeoutMs: 120_000,
+    bodyBytesMax: LIMITS.bucketFileBytesMax + FORM_BYTES,
+    timeoutMs: 3_600_000,
     answer: by("upload"),
   },
   {
@@ -80,5 +81,11 @@ export const SLACK_ROUTES: readonly Route<SlackParts>[] = [
     path: "/slack/files/:id/:name",
     summary: "A file's `url_private`, for a bot's token.",
     answer: by("download"),
+  },
+  {
+    method: "GET",
+    path: "/slack/pictures/:ticket",
+    summary: "A person's picture or one of the team's emoji, at the address that an app was given.",
+    answer: by("picture"),
   },
 ];

@@ -7,8 +7,8 @@ import type { BotGateway } from "@parley/chat/service";
 import { type Fields, isFields, textOf } from "@parley/slack/values";
 import type { WebSocket } from "ws";
 import { objectIn } from "./arguments.ts";
-import type { Method } from "./call.ts";
 import { idOf } from "./ids.ts";
+import { method } from "./methods/declare.ts";
 import { type Carrier, type Kind, receiverOf } from "./receiver.ts";
 import { redeem, urlWith } from "./tickets.ts";
 
@@ -18,10 +18,10 @@ const CLOSE_GRACE_MS = 2_000;
 /** An app that reads nothing is sent no more (P11). */
 const BACKLOG_BYTES_MAX = 4 * 2 ** 20;
 
-export const openConnection: Method = async (call) => {
+export const OPEN_CONNECTION = method("apps.connections.open", {}, async (call) => {
   const since = await call.bots.announceApp(call.caller);
   return { url: urlWith(call, "socket", { since, origin: call.origin }).replace(/^http/, "ws") };
-};
+});
 
 /** Rejects if the ticket is not valid. */
 export async function serveApp(socket: WebSocket, bots: BotGateway, given: string, from: Caller) {
@@ -56,7 +56,7 @@ class SocketCarrier implements Carrier {
     }
     const id = randomUUID();
     const retry = { retry_attempt: retries, retry_reason: retries === 0 ? "" : "timeout" };
-    const envelope = { type, envelope_id: id, accepts_response_payload: type === "slash_commands" };
+    const envelope = { type, envelope_id: id, accepts_response_payload: type !== "events_api" };
     this.#socket.send(JSON.stringify({ ...envelope, ...retry, payload }));
     signal.addEventListener("abort", () => this.#waiting.delete(id));
     return new Promise((resolve) => this.#waiting.set(id, resolve));

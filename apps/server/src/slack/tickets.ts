@@ -1,4 +1,4 @@
-// Addresses that are their own credential: for a socket, an upload, or the answer to a command.
+// Addresses that are their own credential: for a socket, an upload, a picture or an answer.
 // Each carries what it allows, and the bot's seal. So no node stores it, and every node can check
 // it.
 import type { Caller } from "@parley/chat";
@@ -9,16 +9,20 @@ import { SlackError } from "./errors.ts";
 import type { Asked } from "./responses.ts";
 
 /** By the part of the path that follows `/slack/`. */
-interface Tickets {
+export interface Tickets {
   socket: { readonly since: number; readonly origin: string };
-  uploads: { readonly fileId: string; readonly name: string };
+  /** Those of 0.3.0 have no `length`. */
+  uploads: { readonly fileId: string; readonly name: string; readonly length?: number };
+  pictures: { readonly accountId: number; readonly version: number } | { readonly emoji: string };
   responses: Asked;
 }
 
+const DAY_MS = 24 * 60 * 60_000;
 const LIFE_MS: Readonly<Record<keyof Tickets, number>> = {
   socket: 60_000,
   uploads: 60 * 60_000,
   responses: 30 * 60_000,
+  pictures: 30 * DAY_MS,
 };
 
 interface Sealed<Use extends keyof Tickets> {
@@ -36,7 +40,9 @@ export function urlWith<Use extends keyof Tickets>(
   ticket: Tickets[Use],
 ): string {
   const { accountId: botId, sessionId: tokenId } = bot.caller.identity;
-  const untilMs = Math.floor(bot.bots.clock.wallMs()) + LIFE_MS[use];
+  // A picture keeps its address for the day, so that apps see no change.
+  const stepMs = use === "pictures" ? DAY_MS : 1;
+  const untilMs = Math.floor(bot.bots.clock.wallMs() / stepMs) * stepMs + LIFE_MS[use];
   const sealed: Sealed<Use> = { use, botId, tokenId, untilMs, ticket };
   const content = Buffer.from(JSON.stringify(sealed));
   const seal = Buffer.from(bot.bots.sealOf(botId, content) ?? []);

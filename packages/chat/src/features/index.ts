@@ -11,6 +11,7 @@ import { BOT_CUSTODY_FEATURE } from "./apps/bot-custody.ts";
 import { BOT_TOKENS_FEATURE } from "./apps/bot-tokens.ts";
 import { BOTS_FEATURE } from "./apps/bots.ts";
 import { INTERACTIONS_FEATURE } from "./apps/interactions.ts";
+import { PEOPLE_READS_FEATURE } from "./apps/people-reads.ts";
 import { POST_READS_FEATURE } from "./apps/post-reads.ts";
 import { POSTS_FEATURE } from "./apps/posts.ts";
 import { EPOCHS_FEATURE } from "./cluster/epochs.ts";
@@ -148,6 +149,7 @@ const LISTED: readonly Feature[] = [
   CONFLICTS_FEATURE,
   GUESTS_FEATURE,
   RECORDS_FEATURE,
+  PEOPLE_READS_FEATURE,
 ];
 
 export const SWEEPER: Sweeper = sweeperOf(LISTED);

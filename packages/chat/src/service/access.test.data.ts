@@ -126,12 +126,12 @@ export const IN_ROOMS = [
 // What a bot's token must have. No bot may call an operation that is missing here.
 // biome-ignore format: a table
 export const BY_SCOPE: Readonly<Record<string, readonly OperationName[]>> = {
-  any:    ["leaveRoom", "listRooms", "getAccount"],
-  write:  ["send", "post", "updatePost", "postEphemeral", "edit", "delete", "openDirect", "openGroup", "updateProfile", "setAvatar"],
+  any:    ["leaveRoom", "listRooms", "getAccount", "listEmoji", "getEmoji"],
+  write:  ["send", "post", "updatePost", "postEphemeral", "schedulePost", "removeLater", "edit", "delete", "openDirect", "openGroup", "updateProfile", "setAvatar"],
   read:   ["history", "thread", "search", "download", "listFiles", "findMessageAt", "listPins", "listRoomEvents", "markRead", "unread"],
   react:  ["react"],
   files:  ["upload", "beginUpload", "uploadPiece", "cancelUpload"],
-  people: ["listAccounts", "getPeople", "getAvatar", "listMembers"],
+  people: ["listAccounts", "getPeople", "getAvatar", "listMembers", "listUserGroups", "listUserGroupMembers"],
   join:   ["joinRoom"],
 };
 
@@ -273,6 +273,7 @@ export const ELSEWHERE = [
   elsewhere("setScimToken",       "denied   denied   denied   ok",      () => ({ secret })),
   // Only bots may call these.
   elsewhere("post",               "denied   denied   denied   denied",  ({ roomId }) => ({ roomId, body: "hi", clientMessageId: "hi" })),
+  elsewhere("schedulePost",       "denied   denied   denied   denied",  ({ roomId }) => ({ roomId, body: "hi", dueAtMs: 1 })),
   elsewhere("updatePost",         "denied   denied   denied   denied",  ({ roomId }) => ({ roomId, seq: 2, body: "hi" })),
   elsewhere("postEphemeral",      "denied   denied   denied   denied",  ({ roomId }) => ({ roomId, accountId: 2, body: "hi" })),
   elsewhere("changePassword",     "ok       ok       ok       ok",      (_, me) => ({ password: `${me}-password`, newPassword: password })),

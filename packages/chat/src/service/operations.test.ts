@@ -209,6 +209,7 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("bob", "runCommand", { roomId, name: "go" });
   await say("bob", "click", { roomId, seq: 1, action: "go" });
   await say("bob", "post", { roomId, body: "beep", clientMessageId: "beep" });
+  await say("bob", "schedulePost", { roomId, body: "beep" });
   await say("bob", "updatePost", { roomId, seq: 1, body: "beep" });
   await say("bob", "postEphemeral", { roomId, body: "beep" });
   await say("ann", "revokeBotToken", { tokenId: made.token?.id ?? 0 });
@@ -386,6 +387,7 @@ test("the answers of the script are what they should be", async () => {
       "addSecondFactor WRONG_CODE",
       "click ACTION_NOT_FOUND",
       "post PERMISSION_DENIED",
+      "schedulePost PERMISSION_DENIED",
       "updatePost PERMISSION_DENIED",
       "postEphemeral PERMISSION_DENIED",
     ].sort(),

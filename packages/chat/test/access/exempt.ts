@@ -18,7 +18,7 @@ export const EXEMPT: Readonly<Record<string, string>> = {
     addReminder rescheduleLater removeLater`,
   "It writes content under the rules of a send, or opens a conversation as `openDirect` does.": `
     edit delete react pin post updatePost postEphemeral runCommand click upload beginUpload
-    uploadPiece cancelUpload scheduleMessage editScheduled sendScheduled removeLinkPreviews
+    schedulePost uploadPiece cancelUpload scheduleMessage editScheduled sendScheduled removeLinkPreviews
     openGroup`,
   "It is a setting that lets nobody in, or only into public rooms.": `
     addEmoji removeEmoji setAccountFileQuota setFileQuota setLinkPreviews testMail muteMember

@@ -1,4 +1,5 @@
 // The SDK in a browser: the same client over a WebSocket. Nothing here or below needs Node.
+export { choiceIn } from "@parley/protocol/cards";
 export * from "../index.ts";
 export * from "../releases/0.1.0/web-socket-carrier.ts";
 export {

@@ -141,6 +141,7 @@ export class Jobs {
       random: random.branch("keeper"),
       gapUsMean: gapUsMean / PLANS_PER_VISIT,
       ownerToken: this.#parts.ownerToken,
+      dateMs: () => this.#dateMs(),
       onReady: (token, roomIds) => {
         this.#app.token = token;
         for (const roomId of roomIds) this.#appEvents.roomIds.add(roomId);

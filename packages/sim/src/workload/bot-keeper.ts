@@ -9,6 +9,8 @@ const BOT = "robot";
 const SECRET = "the-secret-of-a-robot-0";
 /** A bot that is made before the upgrade has the strict order anyway. */
 const STRICT_CHANCE = 0.3;
+const SCHEDULE_CHANCE = 0.2;
+const AHEAD_MS_MAX = 3_000;
 
 export interface BotKeeperParts {
   readonly visitor: Visitor;
@@ -17,6 +19,8 @@ export interface BotKeeperParts {
   readonly gapUsMean: number;
   /** Of the instance's owner; empty until there is one. */
   ownerToken(): string;
+  /** By the clock of some node. */
+  dateMs(): number;
   onReady(appToken: string, roomIds: readonly number[]): void;
 }
 
@@ -44,7 +48,13 @@ export class BotKeeper {
       const seq = (await visitor.ask("post", fields, `xoxb-${SECRET}`))?.message?.seq;
       if (seq) await visitor.ask("react", { roomId, seq, emoji: "👍", add: true }, keeper.token);
     };
+    const schedule = async () => {
+      const dueAtMs = Math.floor(this.#parts.dateMs() + random.between(0, AHEAD_MS_MAX));
+      const fields = { roomId, body: "beep later", dueAtMs, requestId: visitor.uuid() };
+      await visitor.ask("schedulePost", fields, `xoxb-${SECRET}`);
+    };
     while (!visitor.isStopped) {
+      if (random.chance(SCHEDULE_CHANCE)) await schedule();
       await (random.chance(0.5) ? visitor.send(keeper, talkId, "hello") : post());
       await visitor.pause(random.exponential(gapUsMean));
     }

@@ -8,18 +8,23 @@ const ESCAPES: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", "
 const MARKS: Readonly<Record<string, string>> = { strong: "*", em: "_", del: "~" };
 const MAYBE_MARKED = /[*_~`[\\<>&@＠#|:\n]|^\s*-/;
 
-const escaped = (text: string) => text.replace(/[&<>]/g, (sign) => ESCAPES[sign] ?? sign);
+export const escaped = (text: string): string =>
+  text.replace(/[&<>]/g, (sign) => ESCAPES[sign] ?? sign);
 
 export function mrkdwnOf(body: string, find: Find): string {
-  if (!MAYBE_MARKED.test(body)) return body;
+  return MAYBE_MARKED.test(body) ? mrkdwnWith(body, (prose) => withMentions(prose, find)) : body;
+}
+
+/** `write` escapes a piece of prose, and gives its mentions Slack's form. */
+export function mrkdwnWith(body: string, write: (prose: string) => string): string {
   return parse(body)
-    .map((node) => written(node, find))
+    .map((node) => written(node, write))
     .join("\n\n");
 }
 
-function written(node: Syntax, find: Find): string {
-  if (typeof node === "string") return withMentions(node, find);
-  const inner = (between = "") => node.children.map((one) => written(one, find)).join(between);
+function written(node: Syntax, write: (prose: string) => string): string {
+  if (typeof node === "string") return write(node);
+  const inner = (between = "") => node.children.map((one) => written(one, write)).join(between);
   switch (node.kind) {
     case "code":
       return `\`${escaped(wordsOf(node))}\``;

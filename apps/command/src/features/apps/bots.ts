@@ -48,7 +48,7 @@ const BOT = argument("<bot>", "its username");
 const TOKEN_ID = argument("<id>", "its id in the list", fromOne);
 const SCOPE_LIST = option(
   "--scopes <list>",
-  `what the token may do; by default all of ${[...SCOPES.keys()]}`,
+  `what the token may do, of ${[...SCOPES.keys()]}; by default the first six`,
   (list) => list.split(",").map(scopeNamed),
 );
 const COMMANDS = option(

@@ -2,13 +2,14 @@
 
 import { checkScope, hasScope } from "@parley/chat";
 import { type Post, type PostRange, postsInRange } from "@parley/chat/apps";
-import { BotScope, LIMITS } from "@parley/protocol";
-import { type Fields, isAbsent, isTrue, textOf } from "@parley/slack/values";
-import { type Call, findPost, findRoom, type Method, ownRoom, requiredPerson } from "../call.ts";
-import { SlackError, saying } from "../errors.ts";
+import { BotScope, LIMITS, type Room } from "@parley/protocol";
+import { isAbsent, isTrue, textOf } from "@parley/slack/values";
+import { type Call, findPost, findRoom, ownRoom, requiredPerson } from "../call.ts";
+import { SlackError } from "../errors.ts";
 import { channelTypeOf, idOf, parseTs } from "../ids.ts";
 import { conversationOf, messageOf } from "../objects.ts";
-import { BAD_CURSOR, limitOf, pageEnd } from "./paging.ts";
+import { type Method, method, NO_EFFECT, PAGED, TEAM, USED } from "./declare.ts";
+import { filled, LIMIT_MAX, limitOf, pageEnd } from "./paging.ts";
 
 /** As `conversations.list` names them. */
 const TYPES = { channel: "public_channel", group: "private_channel", im: "im", mpim: "mpim" };
@@ -16,34 +17,54 @@ const TYPES = { channel: "public_channel", group: "private_channel", im: "im", m
 const OTHERS = "others:";
 const NO_BOUND = Number.MAX_SAFE_INTEGER - 1;
 
-async function listRooms(call: Call, withOthers: boolean): Promise<Fields> {
+/** With a `memberId`, only the rooms that this account is in. */
+async function listRooms(call: Call, withOthers: boolean, memberId?: number) {
   const { bots, caller, args } = call;
+  const { accessCache } = bots;
   const types = (textOf(args.types) || TYPES.channel).split(",").map((type) => type.trim());
-  const pageSize = limitOf(args, LIMITS.roomsPageMax);
-  const list = (request: { public?: boolean; pageSize: number; pageToken: string }) =>
-    saying(BAD_CURSOR, bots.call("listRooms", request, caller));
+  const isWanted = ({ id, archived }: Room) =>
+    types.includes(TYPES[channelTypeOf(accessCache, id)]) &&
+    !(archived && isTrue(args.exclude_archived)) &&
+    (memberId === undefined || accessCache.isMember(id, memberId));
   await bots.becomeCurrent(caller);
-  let cursor = textOf(args.cursor);
-  const rooms = [];
-  if (!cursor.startsWith(OTHERS)) {
-    const own = await list({ pageSize, pageToken: cursor });
-    const typeOf = (roomId: number) => TYPES[channelTypeOf(bots.accessCache, roomId)];
-    rooms.push(...own.rooms.filter(({ id }) => types.includes(typeOf(id))));
-    cursor = own.nextPageToken || (withOthers && types.includes(TYPES.channel) ? OTHERS : "");
-  }
-  if (cursor.startsWith(OTHERS) && rooms.length < pageSize) {
-    const pageToken = cursor.slice(OTHERS.length);
-    const others = await list({ public: true, pageSize: pageSize - rooms.length, pageToken });
-    rooms.push(...others.rooms);
-    cursor = others.nextPageToken && OTHERS + others.nextPageToken;
-  }
+  const [rooms, cursor] = await filled(limitOf(args), args.cursor, async (pageSize, from) => {
+    const isOthers = from.startsWith(OTHERS);
+    const pageToken = isOthers ? from.slice(OTHERS.length) : from;
+    const page = await bots.call("listRooms", { public: isOthers, pageSize, pageToken }, caller);
+    const goesOn = withOthers && !isOthers && types.includes(TYPES.channel);
+    const next = page.nextPageToken && (isOthers ? OTHERS : "") + page.nextPageToken;
+    return [page.rooms.filter(isWanted), next || (goesOn ? OTHERS : "")];
+  });
   return { channels: rooms.map((room) => conversationOf(call, room)), ...pageEnd(cursor) };
 }
 
-async function visibleRoom(call: Call) {
+const mayJoin = ({ caller }: Call) => hasScope(caller.identity, BotScope.BOT_SCOPE_JOIN);
+
+/** Whether the bot has a conversation with just these people. */
+function hasConversation({ bots: { accessCache }, caller }: Call, people: readonly number[]) {
+  const all = new Set([...people, caller.identity.accountId]);
+  return [...accessCache.roomsOf(caller.identity.accountId)].some(
+    (id) =>
+      ["im", "mpim"].includes(channelTypeOf(accessCache, id)) &&
+      accessCache.memberCount(id) === all.size &&
+      people.every((person) => accessCache.isMember(id, person)),
+  );
+}
+
+/** Slack's lists of people are texts with commas. */
+export function peopleIn(call: Call, given: unknown, countMax: number) {
+  const named = [given]
+    .flat()
+    .map(textOf)
+    .join()
+    .split(",", countMax + 1);
+  return named.map((user) => requiredPerson(call, user));
+}
+
+export async function visibleRoom(call: Call) {
   await call.bots.becomeCurrent(call.caller);
   const room = await findRoom(call, call.args.channel);
-  if (room?.role || (room && hasScope(call.caller.identity, BotScope.BOT_SCOPE_JOIN))) return room;
+  if (room?.role || (room && mayJoin(call))) return room;
   throw new SlackError("channel_not_found");
 }
 
@@ -65,9 +86,13 @@ async function boundOf(call: Call, roomId: number, name: "oldest" | "latest") {
   return name === "oldest" ? { afterSeq: seq - outwards } : { beforeSeq: seq + outwards };
 }
 
-async function rangeOf(call: Call, roomId: number): Promise<Omit<PostRange, "accountId">> {
+async function rangeOf(
+  call: Call,
+  roomId: number,
+  limit: number,
+): Promise<Omit<PostRange, "accountId">> {
   return {
-    ...{ roomId, threadRootSeq: 0, limit: limitOf(call.args, LIMITS.historyPageMax) },
+    ...{ roomId, threadRootSeq: 0, limit },
     ...{ afterSeq: 0, beforeSeq: NO_BOUND, fromMs: 0, untilMs: NO_BOUND },
     ...(await boundOf(call, roomId, "oldest")),
     ...(await boundOf(call, roomId, "latest")),
@@ -82,64 +107,100 @@ function seqOfCursor({ args }: Call): number | undefined {
   throw new SlackError("invalid_cursor");
 }
 
-function pageOf(call: Call, posts: readonly Post[], lastSeq: number): Fields {
+function pageOf(call: Call, posts: readonly Post[], lastSeq: number) {
   const messages = posts.map((post) => messageOf(call, post));
   return { messages, ...pageEnd(lastSeq === 0 ? "" : String(lastSeq)) };
 }
 
-export const CONVERSATION_METHODS: Readonly<Record<string, Method>> = {
-  "conversations.list": (call) =>
-    listRooms(call, hasScope(call.caller.identity, BotScope.BOT_SCOPE_JOIN)),
+const LISTED = { ...PAGED, ...TEAM, types: USED, exclude_archived: USED } as const;
+const RANGE = {
+  ...{ ...PAGED, channel: USED, oldest: USED, latest: USED, inclusive: USED },
+  include_all_metadata: NO_EFFECT,
+} as const;
 
-  async "conversations.info"(call) {
-    return { channel: conversationOf(call, await visibleRoom(call)) };
-  },
+export const CONVERSATION_METHODS: readonly Method[] = [
+  method("conversations.list", LISTED, (call) => listRooms(call, mayJoin(call))),
 
-  async "conversations.join"(call) {
+  method("users.conversations", { ...LISTED, user: USED }, async (call) => {
+    const { bots, caller, args } = call;
+    await bots.becomeCurrent(caller);
+    const { accountId } = isAbsent(args.user) ? caller.identity : requiredPerson(call, args.user);
+    if (accountId === caller.identity.accountId) return await listRooms(call, false);
+    checkScope(caller.identity, BotScope.BOT_SCOPE_PEOPLE);
+    return await listRooms(call, mayJoin(call), accountId);
+  }),
+
+  method(
+    "conversations.info",
+    { channel: USED, include_locale: NO_EFFECT, include_num_members: NO_EFFECT },
+    async (call) => ({ channel: conversationOf(call, await visibleRoom(call)) }),
+  ),
+
+  method("conversations.join", { channel: USED }, async (call) => {
     const { id: roomId } = await visibleRoom(call);
     const { room } = await call.bots.call("joinRoom", { roomId }, call.caller);
     return { channel: room && conversationOf(call, room) };
-  },
+  }),
 
-  async "conversations.open"(call) {
-    const { bots, caller, args } = call;
-    if (isAbsent(args.users)) return { channel: conversationOf(call, await visibleRoom(call)) };
-    await bots.becomeCurrent(caller);
-    const users = [args.users]
-      .flat()
-      .map(textOf)
-      .join()
-      .split(",", LIMITS.groupMembersMax + 1);
-    const username = users.map((user) => requiredPerson(call, user).username).join();
-    const { room } = await bots.call("openDirect", { username }, caller);
-    return { channel: room && conversationOf(call, room) };
-  },
+  method("conversations.leave", { channel: USED }, async (call) => {
+    await call.bots.call(
+      "leaveRoom",
+      { roomId: await ownRoom(call, call.args.channel) },
+      call.caller,
+    );
+    return {};
+  }),
 
-  async "conversations.members"(call) {
+  method(
+    "conversations.open",
+    { channel: USED, users: USED, prevent_creation: USED, return_im: NO_EFFECT },
+    async (call) => {
+      const { bots, caller, args } = call;
+      if (isAbsent(args.users)) return { channel: conversationOf(call, await visibleRoom(call)) };
+      await bots.becomeCurrent(caller);
+      const people = peopleIn(call, args.users, LIMITS.groupMembersMax);
+      const ids = people.map(({ accountId }) => accountId);
+      if (isTrue(args.prevent_creation) && !hasConversation(call, ids)) {
+        throw new SlackError("channel_not_found");
+      }
+      const username = people.map((person) => person.username).join();
+      const { room } = await bots.call("openDirect", { username }, caller);
+      return { channel: room && conversationOf(call, room) };
+    },
+  ),
+
+  method("conversations.members", { ...PAGED, channel: USED }, async (call) => {
     const { bots, caller, args } = call;
     await bots.becomeCurrent(caller);
     const roomId = await ownRoom(call, args.channel);
-    const page = { pageSize: limitOf(args, LIMITS.membersPageMax), pageToken: textOf(args.cursor) };
-    const found = await saying(BAD_CURSOR, bots.call("listMembers", { roomId, ...page }, caller));
-    const members = found.members.map(({ account }) => idOf("U", account?.id ?? 0));
-    return { members, ...pageEnd(found.nextPageToken) };
-  },
+    const [members, cursor] = await filled(
+      limitOf(args),
+      args.cursor,
+      async (wanted, pageToken) => {
+        const pageSize = Math.min(wanted, LIMITS.membersPageMax);
+        const page = await bots.call("listMembers", { roomId, pageSize, pageToken }, caller);
+        return [page.members.map(({ account }) => idOf("U", account?.id ?? 0)), page.nextPageToken];
+      },
+    );
+    return { members, ...pageEnd(cursor) };
+  }),
 
-  async "conversations.history"(call) {
-    const range = await rangeOf(call, await roomToRead(call));
+  method("conversations.history", RANGE, async (call) => {
+    const range = await rangeOf(call, await roomToRead(call), limitOf(call.args));
     const beforeSeq = Math.min(range.beforeSeq, seqOfCursor(call) ?? NO_BOUND);
     const page = await call.bots.ask(postsInRange, { ...range, beforeSeq }, call.caller);
     return pageOf(call, page.posts, page.lastSeq);
-  },
+  }),
 
-  /** The root comes first, on the first page. A reply's `ts` gives that reply alone. */
-  async "conversations.replies"(call) {
+  // The root comes first, on the first page. A reply's `ts` gives that reply alone.
+  method("conversations.replies", { ...RANGE, ts: USED }, async (call) => {
     const roomId = await roomToRead(call);
     const root = await findPost(call, roomId, call.args.ts);
     if (root === undefined || (root.message.deleted && !root.message.thread?.replyCount)) {
       throw new SlackError("thread_not_found");
     }
-    const [range, cursor] = [await rangeOf(call, roomId), seqOfCursor(call)];
+    const range = await rangeOf(call, roomId, limitOf(call.args, LIMIT_MAX));
+    const cursor = seqOfCursor(call);
     const first = cursor === undefined ? [root] : [];
     const question = {
       ...range,
@@ -149,7 +210,5 @@ export const CONVERSATION_METHODS: Readonly<Record<string, Method>> = {
     };
     const page = await call.bots.ask(postsInRange, question, call.caller);
     return pageOf(call, [...first, ...page.posts], page.lastSeq);
-  },
-
-  "users.conversations": (call) => listRooms(call, false),
-};
+  }),
+];

@@ -1,46 +1,126 @@
-// People, and the bot itself.
-import { LIMITS } from "@parley/protocol";
-import { textOf } from "@parley/slack/values";
-import { type Method, personOf } from "../call.ts";
+// People, and their groups.
+import { checkScope } from "@parley/chat";
+import { personAtEmail } from "@parley/chat/apps";
+import { type Account, BotScope, LIMITS } from "@parley/protocol";
+import { isAbsent, isTrue, textOf } from "@parley/slack/values";
+import { type Call, channelOf, personOf } from "../call.ts";
 import { SlackError, saying } from "../errors.ts";
-import { idOf, TEAM_ID } from "../ids.ts";
-import { userOf } from "../objects.ts";
-import { BAD_CURSOR, limitOf, pageEnd } from "./paging.ts";
+import { idOf, numberOf, TEAM_ID } from "../ids.ts";
+import { usersOf } from "../people.ts";
+import { type Method, method, NO_EFFECT, PAGED, TEAM, USED } from "./declare.ts";
+import { filled, limitOf, pageEnd } from "./paging.ts";
 
-export const USER_METHODS: Readonly<Record<string, Method>> = {
-  /** It needs no majority, so that an app can start during an outage. */
-  async "auth.test"({ bots, caller, origin }) {
-    const { accountId } = caller.identity;
-    return {
-      url: `${origin}/`,
-      team: "Parley",
-      team_id: TEAM_ID,
-      user: bots.accessCache.account(accountId)?.username,
-      user_id: idOf("U", accountId),
-      bot_id: idOf("B", accountId),
-      is_enterprise_install: false,
-    };
-  },
+/** In a list that has no pages (P11). */
+const EVERYBODY_MAX = 10_000;
+const LOCALE = { include_locale: NO_EFFECT } as const;
 
-  async "users.list"({ bots, caller, args }) {
-    await bots.becomeCurrent(caller);
-    const page = {
-      pageSize: limitOf(args, LIMITS.accountsPageMax),
-      pageToken: textOf(args.cursor),
-    };
-    const found = await saying(BAD_CURSOR, bots.call("listAccounts", page, caller));
-    return { members: found.accounts.map(userOf), ...pageEnd(found.nextPageToken) };
-  },
+/** Without an argument, the bot itself. */
+async function accountNamed(call: Call, given: unknown): Promise<Account> {
+  const { bots, caller } = call;
+  await bots.becomeCurrent(caller);
+  const accountId = isAbsent(given) ? 0 : personOf(call, textOf(given).trim())?.accountId;
+  const found =
+    accountId === undefined ? undefined : await bots.call("getAccount", { accountId }, caller);
+  if (found?.account === undefined) throw new SlackError("user_not_found");
+  return found.account;
+}
 
-  async "users.info"(call) {
+async function userNamed(call: Call, given: unknown) {
+  const [user] = await usersOf(call, [await accountNamed(call, given)]);
+  return user;
+}
+
+async function peopleOfGroup({ bots, caller }: Call, groupId: number): Promise<string[]> {
+  const [accounts] = await filled(EVERYBODY_MAX, "", async (_, pageToken) => {
+    const asked = bots.call("listUserGroupMembers", { groupId, pageToken }, caller);
+    const page = await saying({ GROUP_NOT_FOUND: "no_such_subteam" }, asked);
+    return [page.accounts, page.nextPageToken];
+  });
+  return accounts.map(({ id }) => idOf("U", id));
+}
+
+export const USER_METHODS: readonly Method[] = [
+  // Without a limit, Slack answers with everybody or with an error.
+  method("users.list", { ...PAGED, ...LOCALE, ...TEAM }, async (call) => {
     const { bots, caller, args } = call;
     await bots.becomeCurrent(caller);
-    const accountId = personOf(call, textOf(args.user).trim())?.accountId;
-    if (accountId === undefined) throw new SlackError("user_not_found");
-    const { account } = await bots.call("getAccount", { accountId }, caller);
-    return { user: account && userOf(account) };
-  },
+    const count = limitOf(args, EVERYBODY_MAX);
+    const [members, cursor] = await filled(count, args.cursor, async (wanted, pageToken) => {
+      const pageSize = Math.min(wanted, LIMITS.accountsPageMax);
+      const page = await bots.call("listAccounts", { pageSize, pageToken }, caller);
+      return [await usersOf(call, page.accounts), page.nextPageToken];
+    });
+    if (cursor !== "" && count === EVERYBODY_MAX) throw new SlackError("limit_required");
+    return { members, ...pageEnd(cursor) };
+  }),
 
-  /** Accounts have no email address. */
-  "users.lookupByEmail": () => Promise.reject(new SlackError("users_not_found")),
-};
+  method("users.info", { user: USED, ...LOCALE }, async (call) => {
+    if (isAbsent(call.args.user)) throw new SlackError("user_not_found");
+    return { user: await userNamed(call, call.args.user) };
+  }),
+
+  method("users.profile.get", { user: USED, include_labels: NO_EFFECT }, async (call) => ({
+    profile: (await userNamed(call, call.args.user))?.profile,
+  })),
+
+  method("users.getPresence", { user: USED }, async (call) => ({
+    presence: (await accountNamed(call, call.args.user)).online ? "active" : "away",
+  })),
+
+  method("users.lookupByEmail", { email: USED }, async (call) => {
+    const { bots, caller, args } = call;
+    checkScope(caller.identity, BotScope.BOT_SCOPE_EMAIL);
+    await bots.becomeCurrent(caller);
+    // Only ASCII is folded, as when the address was stored.
+    const email = textOf(args.email)
+      .trim()
+      .replace(/[A-Z]/g, (it) => it.toLowerCase());
+    const accountId = await bots.ask(personAtEmail, { email }, caller);
+    if (accountId === 0) throw new SlackError("users_not_found");
+    return { user: await userNamed(call, idOf("U", accountId)) };
+  }),
+
+  method("bots.info", { bot: USED, ...TEAM }, async (call) => {
+    const user = await userNamed(call, call.args.bot).catch((cause: unknown) => {
+      if (!(cause instanceof SlackError)) throw cause;
+    });
+    if (!user?.is_bot) throw new SlackError("bot_not_found");
+    const { id: user_id, real_name: name, deleted, updated, profile } = user;
+    const icons = {
+      image_36: profile.image_48,
+      image_48: profile.image_48,
+      image_72: profile.image_72,
+    };
+    const ids = { id: profile.bot_id, app_id: profile.api_app_id, user_id };
+    return { bot: { ...ids, name, deleted, updated, icons } };
+  }),
+
+  method(
+    "usergroups.list",
+    { include_users: USED, include_count: NO_EFFECT, include_disabled: NO_EFFECT, ...TEAM },
+    async (call) => {
+      const { bots, caller, args } = call;
+      await bots.becomeCurrent(caller);
+      const usergroups = [];
+      for (const group of (await bots.call("listUserGroups", {}, caller)).groups) {
+        usergroups.push({
+          ...{ id: idOf("S", group.id), team_id: TEAM_ID, name: group.name, handle: group.name },
+          ...{ is_usergroup: true, is_external: false, description: "", date_delete: 0 },
+          prefs: { channels: group.rooms.map(({ id }) => channelOf(call, id)), groups: [] },
+          user_count: group.memberCount,
+          users: isTrue(args.include_users) ? await peopleOfGroup(call, group.id) : undefined,
+        });
+      }
+      return { usergroups };
+    },
+  ),
+
+  method(
+    "usergroups.users.list",
+    { usergroup: USED, include_disabled: NO_EFFECT, ...TEAM },
+    async (call) => {
+      await call.bots.becomeCurrent(call.caller);
+      return { users: await peopleOfGroup(call, numberOf("S", textOf(call.args.usergroup)) ?? 0) };
+    },
+  ),
+];

@@ -7,6 +7,7 @@ import {
   CardPartKind,
   type CardRow,
   type CardSpan,
+  choiceIn,
   type Ephemeral,
 } from "@parley/client/browser";
 import { createElement, Fragment, type ReactNode, useState } from "react";
@@ -24,6 +25,9 @@ import { Folded } from "./folded.tsx";
 /** The message that a click names: a stored one by its `seq`, or an ephemeral one. */
 type Place = { readonly roomId: number; readonly seq?: number; readonly ephemeral?: Ephemeral };
 
+/** With the actions of what was chosen in the card's menus, which each click carries. */
+type Choosing = Place & { readonly chosen: string[]; readonly choose: (all: string[]) => void };
+
 const BUTTON_CLASSES: Readonly<Record<number, string>> = {
   [CardButtonStyle.CARD_BUTTON_STYLE_PRIMARY]: "primary",
   [CardButtonStyle.CARD_BUTTON_STYLE_DANGER]: "danger",
@@ -34,7 +38,9 @@ function each<Item>(items: readonly Item[], draw: (item: Item) => ReactNode): Re
   return createElement(Fragment, null, ...items.map(draw));
 }
 
-export function CardView({ card, ...place }: Place & { readonly card: Card }) {
+export function CardView({ card, ...where }: Place & { readonly card: Card }) {
+  const [chosen, choose] = useState<string[]>([]);
+  const place = { ...where, chosen, choose };
   return each(card.sections, ({ framed, colour, parts }) => (
     <div
       className={framed ? "bot-card framed" : "bot-card"}
@@ -45,7 +51,7 @@ export function CardView({ card, ...place }: Place & { readonly card: Card }) {
   ));
 }
 
-function partOf({ kind, spans, rows, buttons }: CardPart, place: Place): ReactNode {
+function partOf({ kind, spans, rows, buttons }: CardPart, place: Choosing): ReactNode {
   const text = spans.map((span) => span.text).join("");
   const words = each(spans, spanOf);
   switch (kind) {
@@ -129,7 +135,7 @@ function Table({ rows: [head, ...rows] }: { readonly rows: readonly CardRow[] })
   );
 }
 
-function ButtonView({ button, place }: { readonly button: CardButton; readonly place: Place }) {
+function ButtonView({ button, place }: { readonly button: CardButton; readonly place: Choosing }) {
   const { client } = useChat();
   const [isBusy, setIsBusy] = useState(false);
   const menu = useMenu();
@@ -139,6 +145,7 @@ function ButtonView({ button, place }: { readonly button: CardButton; readonly p
     const question = { title, text: more.join("\n"), action: chosen.label };
     if (isBusy || (title !== "" && !(await confirm(question)))) return;
     setIsBusy(true);
+    if (isMenu) place.choose([...place.chosen.filter((it) => it !== chosen.action), chosen.action]);
     await client.call("click", { ...place, action: chosen.action }).catch(toastProblem);
     setIsBusy(false);
   };
@@ -150,7 +157,7 @@ function ButtonView({ button, place }: { readonly button: CardButton; readonly p
   return (
     <>
       <button type="button" className={className} aria-busy={isBusy} {...acts}>
-        {label} {isMenu && <Icon name="chevronDown" />}
+        {choiceIn(button, place.chosen)?.label ?? label} {isMenu && <Icon name="chevronDown" />}
       </button>
       {menu.popup && <MenuPopup label={label} items={items} {...menu.popup} />}
     </>

@@ -31,7 +31,7 @@ import {
   saveCredential,
   wasRemoved,
 } from "../identity/index.ts";
-import { changeLater, LATER, type LaterRow } from "../messages/index.ts";
+import { changeLater, LATER, type LaterRow, NOTICE_PREFIX } from "../messages/index.ts";
 import { exitRoom } from "../rooms/index.ts";
 import { credentialKindOf, stopIfUnreachable } from "./bot-tokens.ts";
 import { checkBotCount } from "./bots.ts";
@@ -88,7 +88,7 @@ function tellRooms(
   for (const roomId of roomIds.sort((x, y) => x - y)) {
     const [room, member] = [state.room(roomId), state.member(roomId, accountId)];
     if (!room || !member || isDirect(room)) continue;
-    const clientMessageId = `#paused-${revision}-${roomId}`;
+    const clientMessageId = `${NOTICE_PREFIX}${revision}-${roomId}`;
     const send = encode(SendCommand, messageOf(SendCommand, { roomId, body, clientMessageId }));
     // A bot with many tokens tells each room once. Imported members share their revision.
     const isTaken = (row?: LaterRow) =>

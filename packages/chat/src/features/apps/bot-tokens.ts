@@ -21,11 +21,11 @@ import {
   limitReached,
 } from "../../checks.ts";
 import type { Feature } from "../../feature.ts";
-import { grantsOf, kindOf, SCOPE_NAMES, scopesOf } from "../../grants.ts";
+import { DEFAULT_SCOPES, grantsOf, kindOf, SCOPE_NAMES, scopesOf } from "../../grants.ts";
 import { write } from "../../operation.ts";
 import { type ApplyContext, signInChange } from "../../state/context.ts";
 import { type AccountRow, NEVER, PAUSED, SIGN_INS, type SignInRow } from "../../state/tables.ts";
-import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
+import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { validateSecret } from "../../text.ts";
 import {
   BOTS,
@@ -47,12 +47,15 @@ const {
 } = BotTokenKind;
 
 const createBotToken = write("createBotToken", {
-  since: STATE_VERSION_0_3_0,
+  since: ({ scopes }) =>
+    scopes.some((it) => SCOPE_NAMES.has(it) && !DEFAULT_SCOPES.includes(it))
+      ? STATE_VERSION_0_4_0
+      : STATE_VERSION_0_3_0,
   prepare: ({ botId, kind, secret, scopes, roomId }, node) => ({
     botId,
     kind,
     tokenHash: tokenHashOf(node, kind, secret),
-    scopes: kind === API && scopes.length === 0 ? [...SCOPE_NAMES.keys()] : scopes,
+    scopes: kind === API && scopes.length === 0 ? [...DEFAULT_SCOPES] : scopes,
     roomId,
   }),
   check({ botId, kind, tokenHash, scopes, roomId }) {

@@ -8,13 +8,19 @@ export {
   waitingAppEvents,
 } from "./app-events.ts";
 export { credentialKindOf } from "./bot-tokens.ts";
+export { detailsOfPeople, type PersonDetails, personAtEmail } from "./people-reads.ts";
 export {
+  type NamedRooms,
   type Post,
   type PostRange,
   postAt,
   postsById,
   postsInRange,
+  postWithFile,
+  ROOM_NAMING,
   roomForBot,
+  roomsInText,
   type Stamp,
+  scheduledPosts,
 } from "./post-reads.ts";
 export { checkContent, orNull } from "./posts.ts";

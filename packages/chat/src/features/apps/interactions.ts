@@ -2,13 +2,15 @@
 // let an app that comes back carry out an order that its giver has long given up on.
 import {
   type BotCommand,
+  type Card,
   ClickResponse,
   type Interaction,
   ListCommandsResponse,
+  type MenuState,
   ParleyError,
   RunCommandResponse,
 } from "@parley/protocol";
-import { actionsOf } from "@parley/protocol/cards";
+import { actionsOf, choiceIn, partsOf } from "@parley/protocol/cards";
 import type { AccessCache } from "../../access-cache.ts";
 import type { AskedNode } from "../../asked-node.ts";
 import { checkSeq } from "../../checks.ts";
@@ -77,11 +79,22 @@ const click = served("click", async (node, request, caller, actor) => {
   }
   const { botId, threadRootSeq } = shown;
   const place = isGenuine ? { ephemeralId: ephemeral.id } : { seq };
-  const asked = { ...NOTHING, ...place, botId, accountId, roomId, threadRootSeq, action };
+  const menus = menusOf(shown.card, [...request.chosen.slice(-CHOSEN_MAX), action]);
+  const asked = { ...NOTHING, ...place, botId, accountId, roomId, threadRootSeq, action, menus };
   return ClickResponse.encode(await hand(node, asked, request.requestId)).finish();
 });
 
-const NOTHING = { command: "", text: "", action: "", seq: 0, ephemeralId: "" };
+function menusOf(card: Card | undefined, chosen: readonly string[]): MenuState[] {
+  const buttons = card ? partsOf(card).flatMap((part) => part.buttons) : [];
+  return buttons.flatMap((menu) => {
+    const choice = choiceIn(menu, chosen);
+    const action = (choice ?? menu.choices[0])?.action;
+    return action ? { action, chosen: choice !== undefined } : [];
+  });
+}
+
+const CHOSEN_MAX = 100;
+const NOTHING = { command: "", text: "", action: "", seq: 0, ephemeralId: "", menus: [] };
 
 async function hand(node: AskedNode, asked: Omit<Interaction, "requestId">, requestId: string) {
   if (await node.apps.call({ ...asked, requestId: node.requestId(requestId) })) {

@@ -11,11 +11,17 @@ import { messagesWhere, OWN_ROOMS } from "../../state/joins.ts";
 import { type MessageRow, ROOMS, type RoomRow } from "../../state/tables.ts";
 import { roomView } from "../../state/views.ts";
 import { roomKeyOf } from "../../text.ts";
-import { firstSince } from "../messages/index.ts";
+import { BY_CLIENT_ID, FILES } from "../files/index.ts";
+import { firstSince, LATER_OF_ACCOUNT } from "../messages/index.ts";
 
 /** A page ends after so many messages, of which some may be left out, or so much text (P11). */
 const LOOKED_AT_MAX = 5_000;
 const PAGE_LENGTH_MAX = 1_000_000;
+const NAMED_ROOMS_MAX = 10;
+
+/** `#name` in a text. A hyphen stands for a space. */
+export const ROOM_NAMING =
+  /(?<![\p{L}\p{N}&/#])#([\p{L}\p{N}](?:[\p{L}\p{M}\p{N}_-]{0,62}[\p{L}\p{M}\p{N}])?)/gu;
 
 const BY_ID = messagesWhere("m.id = ?");
 const BETWEEN = "m.room_id = ? AND m.seq > ? AND m.seq < ?";
@@ -33,7 +39,12 @@ export interface Post {
   readonly source: string;
   /** Of its thread's root, if it is a reply. */
   readonly root: Stamp | undefined;
+  /** Those that a person's text names. */
+  readonly rooms: NamedRooms;
 }
+
+/** By the word after the `#`, the id of one of the bot's rooms, or of a public one. */
+export type NamedRooms = ReadonlyMap<string, number>;
 
 interface InRoom {
   readonly accountId: number;
@@ -84,7 +95,7 @@ export const postsInRange = internalRead("postsInRange", (rows, range: PostRange
     const isWanted = !one.row.deleted && one.row.threadRootSeq === threadRootSeq;
     const isFull = isWanted && (posts.length === range.limit || length > PAGE_LENGTH_MAX);
     if (isFull || lookedAt === LOOKED_AT_MAX) return { posts, lastSeq };
-    if (isWanted) posts.push(postOf(rows, one));
+    if (isWanted) posts.push(postOf(rows, range.accountId, one));
     length += isWanted ? one.row.body.length + one.row.source.length : 0;
     lookedAt += 1;
     lastSeq = one.row.seq;
@@ -104,6 +115,44 @@ export const roomForBot = internalRead(
   },
 );
 
+/** The message that has the file, by its id or by the id under which the bot has uploaded it. */
+export const postWithFile = internalRead(
+  "postWithFile",
+  (rows, asked: { accountId: number; fileId: number; clientFileId: string }) => {
+    const { accountId, fileId, clientFileId } = asked;
+    const file =
+      rows.db.get(BY_CLIENT_ID, accountId, clientFileId) ?? rows.db.get(FILES.byKey, fileId);
+    const post = file && visiblePost(rows, accountId, file.messageId);
+    const attachment = post?.message.attachments.find((one) => one.fileId === file?.id);
+    return post && attachment && { message: post.message, attachment };
+  },
+);
+
+/** The bot's own that still wait, the earliest first. */
+export const scheduledPosts = internalRead(
+  "scheduledPosts",
+  ({ db }, { accountId }: { accountId: number }) =>
+    db
+      .all(LATER_OF_ACCOUNT, accountId)
+      .filter((row) => row.dueRevision === 0 && row.source !== "")
+      .map(({ id, roomId, dueAtMs, source }) => ({ id, roomId, dueAtMs, source })),
+);
+
+export const roomsInText = internalRead(
+  "roomsInText",
+  (rows, { accountId, text }: { accountId: number; text: string }) =>
+    roomsIn(rows, accountId, text),
+);
+
+function roomsIn(rows: Rows, accountId: number, text: string): NamedRooms {
+  const rooms = new Map<string, number>();
+  for (const [, name = ""] of text.matchAll(ROOM_NAMING).take(NAMED_ROOMS_MAX)) {
+    const room = roomNamed(rows, accountId, name);
+    if (room !== undefined) rooms.set(name, room.id);
+  }
+  return rooms;
+}
+
 /** Some tools allow no spaces in a room's name, so a hyphen may stand for one. */
 function roomNamed(rows: Rows, accountId: number, name: string): RoomRow | undefined {
   const key = roomKeyOf(name);
@@ -117,12 +166,15 @@ function roomNamed(rows: Rows, accountId: number, name: string): RoomRow | undef
 export function visiblePost(rows: Rows, accountId: number, id: number): Post | undefined {
   const found = rows.db.get(BY_ID, id);
   const isSeen = found && canSeeMessage(rows, found.row.roomId, found.row.seq, { id: accountId });
-  return isSeen ? postOf(rows, found) : undefined;
+  return isSeen ? postOf(rows, accountId, found) : undefined;
 }
 
-function postOf({ db }: Rows, { row, message }: { row: MessageRow; message: Message }): Post {
+function postOf(rows: Rows, botId: number, found: { row: MessageRow; message: Message }): Post {
+  const { db } = rows;
+  const { row, message } = found;
   const root = row.threadRootSeq === 0 ? undefined : db.get(STAMP, row.roomId, row.threadRootSeq);
-  return { message, source: row.source, root };
+  const rooms = roomsIn(rows, botId, row.source === "" ? row.body : "");
+  return { message, source: row.source, root, rooms };
 }
 
 function stampOf([id, sentAtMs]: readonly unknown[]): Stamp {
@@ -136,5 +188,13 @@ function readable(rows: Rows, { accountId, roomId }: InRoom) {
 }
 
 export const POST_READS_FEATURE: Feature = {
-  operations: [postsById, postAt, postsInRange, roomForBot],
+  operations: [
+    postsById,
+    postAt,
+    postsInRange,
+    roomForBot,
+    postWithFile,
+    scheduledPosts,
+    roomsInText,
+  ],
 };

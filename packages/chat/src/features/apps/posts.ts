@@ -13,6 +13,7 @@ import {
   PostEphemeralResponse,
   PostResponse,
   PostResponseFields,
+  type SchedulePostCommand,
 } from "@parley/protocol";
 import {
   cutToBytes,
@@ -30,7 +31,7 @@ import type { Feature } from "../../feature.ts";
 import { served, write } from "../../operation.ts";
 import { contentHash } from "../../sql/hash.ts";
 import { noRoom } from "../../state/access.ts";
-import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
+import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { checkLine, LINES, type Line, utf8Length } from "../../text.ts";
 import {
   addMessage,
@@ -39,6 +40,7 @@ import {
   type NewMessage,
   rewrite,
   SEND,
+  schedule,
   sentBefore,
   validateBody,
 } from "../messages/index.ts";
@@ -49,7 +51,7 @@ const SENDER: Line = { what: "A card's sender", bytesMax: LIMITS.displayNameByte
 type Content = Pick<PostCommand, "body" | "card">;
 
 const post = write("post", {
-  since: STATE_VERSION_0_3_0,
+  since: ({ replyToSeq }) => (replyToSeq ? STATE_VERSION_0_4_0 : STATE_VERSION_0_3_0),
   isRateLimited: true,
   prepare: (request) => ({ ...request, ...contentOf(request) }),
   normalise(draft) {
@@ -70,6 +72,28 @@ const post = write("post", {
     const message = addMessage(context, account, asMessage(command));
     const field = lengthDelimitedField(PostResponseFields.message, message);
     return joinBytes([field], PostResponseFields.revision, context.revision);
+  },
+});
+
+const schedulePost = write("schedulePost", {
+  since: STATE_VERSION_0_4_0,
+  isRateLimited: true,
+  prepare: (request) => ({ ...request, ...contentOf(request) }),
+  normalise(draft) {
+    SEND.normalise(asScheduled(draft));
+    return draft;
+  },
+  check(command) {
+    SEND.check(asScheduled(command));
+    checkContent(command);
+  },
+  retryKey: ({ dueAtMs, roomId, threadRootSeq, body, card }) => [
+    ...[dueAtMs, roomId, threadRootSeq, body],
+    contentHash([card]),
+  ],
+  apply(context, account, command) {
+    checkBot(account);
+    return schedule(context, account, command.dueAtMs, asScheduled(command));
   },
 });
 
@@ -152,7 +176,12 @@ function contentOf({ body, card }: { body: string; card?: Card | undefined }): C
 }
 
 function asMessage(command: PostCommand): NewMessage {
-  return { ...command, card: orNull(command.card), replyToSeq: 0, afterClientMessageId: "" };
+  const { card, replyToSeq = 0 } = command;
+  return { ...command, card: orNull(card), replyToSeq, afterClientMessageId: "" };
+}
+
+function asScheduled(command: SchedulePostCommand): NewMessage {
+  return asMessage({ ...command, clientMessageId: "#later", clientFileIds: [] });
 }
 
 export function orNull(card: Uint8Array): Uint8Array | null {
@@ -180,4 +209,6 @@ export function checkContent({ card: bytes, source }: Pick<PostCommand, "card" |
   }
 }
 
-export const POSTS_FEATURE: Feature = { operations: [post, updatePost, postEphemeral] };
+export const POSTS_FEATURE: Feature = {
+  operations: [post, schedulePost, updatePost, postEphemeral],
+};

@@ -5,6 +5,7 @@ import { erasedWithAccount, type Feature } from "../../feature.ts";
 import { read, write } from "../../operation.ts";
 import { bool, rowId, Table, text } from "../../sql/table.ts";
 import { knows } from "../../state/access.ts";
+import type { Rows } from "../../state/context.ts";
 import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
 import { checkLine, type Line, validateShown } from "../../text.ts";
 
@@ -44,12 +45,15 @@ const setProfileDetails = write("setProfileDetails", {
   },
 });
 
+export function profileOf({ db }: Rows, accountId: number): Readonly<typeof PROFILES.blank> {
+  return db.get(PROFILES.byKey, accountId) ?? PROFILES.blank;
+}
+
 const getProfileDetails = read("getProfileDetails", {
   answer(context, own, { accountId }) {
     const account = context.account(accountId || own.id);
     if (!knows(context, own, account)) throw noAccount();
-    const { jobTitle, timeZone, timeHidden } =
-      context.db.get(PROFILES.byKey, account.id) ?? PROFILES.blank;
+    const { jobTitle, timeZone, timeHidden } = profileOf(context, account.id);
     return { jobTitle, timeZone, timeHidden: timeHidden && account.id === own.id };
   },
 });

@@ -18,8 +18,14 @@ export {
 export { additionOf, NOTICES, type NoticeRow } from "./notices.ts";
 export { quotedBy } from "./quoted.ts";
 export { REACTIONS } from "./reactions.ts";
-export { dueLater, laterView } from "./scheduled.ts";
-export { changeLater, LATER, type LaterRow, NEXT_DUE } from "./scheduled-store.ts";
+export { dueLater, laterView, NOTICE_PREFIX, schedule } from "./scheduled.ts";
+export {
+  changeLater,
+  LATER,
+  LATER_OF_ACCOUNT,
+  type LaterRow,
+  NEXT_DUE,
+} from "./scheduled-store.ts";
 export { recentWith } from "./search.ts";
 export { seenBy } from "./seen.ts";
 export {

@@ -24,7 +24,11 @@ export const LATER = new Table("later", {
     failure: text,
     /** An encoded SendCommand; null in a reminder. */
     send: blobOrNull,
+    /** Of a bot's post; see `MESSAGES`. */
+    card: blobOrNull,
+    source: text,
   },
+  addedFrom: "card",
   indexes: {
     later_by_account: "(account_id, due_at_ms, id, due_revision)",
     later_waiting: "(due_at_ms, id) WHERE due_revision = 0",

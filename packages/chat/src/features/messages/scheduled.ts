@@ -25,7 +25,14 @@ import { checkLine, type Line, validateShown } from "../../text.ts";
 import { dropHeldFiles, fileNamesOf, holdFiles } from "../files/index.ts";
 import { hasRetention, isExpired, keepMsOf, retentionOf } from "../shared/retention-store.ts";
 import { NO_MENTIONS } from "./mentions.ts";
-import { checkBody, checkMaySend, checkMentionIds, SEND, validateBody } from "./messages.ts";
+import {
+  checkBody,
+  checkMaySend,
+  checkMentionIds,
+  type NewMessage,
+  SEND,
+  validateBody,
+} from "./messages.ts";
 import {
   changeLater,
   LATER,
@@ -43,6 +50,8 @@ const PAST_MS_MAX = 60_000;
 const DUE_AT_ONCE_MAX = 100;
 /** It sorts before the SDK's ids, which keeps the author's sends cheap; see `MessageStore`. */
 const ID_PREFIX = "#later-";
+/** Of what the cluster says in a bot's name, which the bot must not cancel. */
+export const NOTICE_PREFIX = "#paused-";
 const REMINDER: Line = {
   what: "The reminder",
   subject: "reminder",
@@ -96,16 +105,25 @@ const scheduleMessage = write("scheduleMessage", {
     const { roomId, body, replyToSeq, threadRootSeq, clientFileIds } = sendOf(command);
     return [command.dueAtMs, roomId, body, replyToSeq, threadRootSeq, ...clientFileIds];
   },
-  apply(context, account, command) {
-    const send = { ...sendOf(command), clientMessageId: `${ID_PREFIX}${context.revision}` };
-    const membership = checkMaySend(context, account, send);
-    if (send.threadRootSeq > 0) liveRoot(context, membership, send.threadRootSeq);
-    const row = newRow(context, account, command.dueAtMs);
-    holdFiles(context, account, send);
-    changeLater(context, row, { roomId: send.roomId, send: encode(SendCommand, send) });
-    return { id: row.id };
-  },
+  apply: (context, account, command) =>
+    schedule(context, account, command.dueAtMs, sendOf(command)),
 });
+
+/** The message's own id is replaced. */
+export function schedule(
+  context: ApplyContext,
+  account: AccountRow,
+  dueAtMs: number,
+  { card = null, source = "", ...message }: NewMessage,
+): { id: number } {
+  const send = { ...message, clientMessageId: `${ID_PREFIX}${context.revision}` };
+  const membership = checkMaySend(context, account, send);
+  if (send.threadRootSeq > 0) liveRoot(context, membership, send.threadRootSeq);
+  const row = newRow(context, account, dueAtMs);
+  holdFiles(context, account, send);
+  changeLater(context, row, { roomId: send.roomId, send: encode(SendCommand, send), card, source });
+  return { id: row.id };
+}
 
 const rescheduleLater = write("rescheduleLater", {
   since: STATE_VERSION_0_3_0,
@@ -155,7 +173,10 @@ const removeLater = write("removeLater", {
   since: STATE_VERSION_0_3_0,
   retryKey: ({ id }) => [id],
   apply(context, account, { id }) {
-    discard(context, ownRow(context, account, id));
+    const row = ownRow(context, account, id);
+    if (row.send !== null && messageIn(row).clientMessageId.startsWith(NOTICE_PREFIX))
+      throw noItem();
+    discard(context, row);
   },
 });
 
@@ -243,9 +264,10 @@ function sendRow(context: ApplyContext, row: LaterRow, send: SendCommand): numbe
   if (author.deactivated) return accountDeactivated(author);
   if (context.state.messages.byClientId(author.id, send.clientMessageId) !== undefined)
     return new ParleyError("ID_REUSED", "The message's id was used for another message.");
+  const post: NewMessage = { ...send, card: row.card, source: row.source };
   let response: Uint8Array;
   try {
-    response = SEND.apply(context, author, send);
+    response = SEND.apply(context, author, post);
   } catch (cause) {
     if (cause instanceof ParleyError) return cause;
     throw cause;

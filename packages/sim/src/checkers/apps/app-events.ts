@@ -33,6 +33,8 @@ export class AppEvents implements Checker {
   readonly #revisions = new Map<number, number>();
   /** By revision, the index at which the log learned that. */
   readonly #recordedAt = new Map<number, number>();
+  /** By id, the room of each of the bot's scheduled posts. */
+  readonly #scheduled = new Map<number, number>();
   #isListening = false;
 
   constructor(report: Report, coverage: Coverage) {
@@ -94,8 +96,15 @@ export class AppEvents implements Checker {
           this.#recordedAt.set(revision, applied.index);
       }
       for (const number of op.value.ignored) this.#giveUp(this.#revisions.get(number) ?? 0);
-    } else if (op?.$case === "send" || op?.$case === "post" || op?.$case === "react") {
-      if (!this.#isListening || !this.roomIds.has(op.value.roomId)) return;
+    } else if (op?.$case === "schedulePost") this.#scheduled.set(applied.index, op.value.roomId);
+    else if (
+      op?.$case === "fireLater" ||
+      op?.$case === "send" ||
+      op?.$case === "post" ||
+      op?.$case === "react"
+    ) {
+      const roomId = op.$case === "fireLater" ? this.#scheduled.get(op.value.id) : op.value.roomId;
+      if (!this.#isListening || !this.roomIds.has(roomId ?? 0)) return;
       // A retry tells nobody anything.
       const told = applied.deliveries.map(({ event }) => Event.decode(event).event?.$case);
       if (!told.includes("message") && !told.includes("messageChanged")) return;

@@ -70,6 +70,10 @@ export class Later implements Checker {
     if (op?.$case === "addReminder" || op?.$case === "scheduleMessage") {
       const message = op.$case === "scheduleMessage" ? op.value.send : undefined;
       this.#items.set(applied.index, { message, dueAtMs: op.value.dueAtMs, state: "waiting" });
+    } else if (op?.$case === "schedulePost") {
+      const { dueAtMs, ...message } = op.value;
+      this.#items.set(applied.index, { message, dueAtMs, state: "waiting" });
+      this.#coverage.add("later-by-bots");
     } else if (op?.$case === "rescheduleLater") {
       this.#change(op.value.id, applied.index, { dueAtMs: op.value.dueAtMs, state: "waiting" });
     } else if (op?.$case === "editScheduled") {

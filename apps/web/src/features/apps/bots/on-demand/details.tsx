@@ -39,7 +39,9 @@ const SCOPES = new Map<BotScope, string>([
   [BotScope.BOT_SCOPE_FILES, t("bot.files")],
   [BotScope.BOT_SCOPE_PEOPLE, t("bot.people")],
   [BotScope.BOT_SCOPE_JOIN, t("bot.join")],
+  [BotScope.BOT_SCOPE_EMAIL, t("bot.email")],
 ]);
+const DEFAULT_SCOPES = [...SCOPES.keys()].filter((scope) => scope <= BotScope.BOT_SCOPE_JOIN);
 const REVOKING = {
   title: t("bot.revokeQuestion"),
   text: t("bot.revokeText"),
@@ -118,7 +120,7 @@ function NewToken({ account, run }: Props) {
   const rooms = useRooms().rooms.filter((room) => !isDirect(room));
   const [kind, setKind] = useState<BotTokenKind>(API);
   const [roomId, setRoomId] = useState(rooms[0]?.id ?? 0);
-  const [scopes, setScopes] = useState([...SCOPES.keys()]);
+  const [scopes, setScopes] = useState<BotScope[]>(DEFAULT_SCOPES);
   const [made, setMade] = useState<{ label: string; value: string }>();
   const toggle = (scope: BotScope) =>
     setScopes(scopes.includes(scope) ? scopes.filter((one) => one !== scope) : [...scopes, scope]);

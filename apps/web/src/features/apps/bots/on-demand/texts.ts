@@ -57,6 +57,7 @@ export const { english, t } = catalogue({
   "bot.files": "files",
   "bot.people": "people",
   "bot.join": "join",
+  "bot.email": "email",
   "bot.app": "App",
   "bot.commands": "Slash commands",
   "bot.commandsHint": "One on each line, with what it does: /deploy Deploys a branch",

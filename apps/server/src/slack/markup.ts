@@ -1,0 +1,66 @@
+// What a person has typed, in Slack's markup.
+import { type NamedRooms, ROOM_NAMING } from "@parley/chat/apps";
+import type { Message } from "@parley/protocol";
+import { NAMINGS_MAX, namingsIn, whoIs } from "@parley/protocol/text";
+import { escaped, mrkdwnWith, withEmojiNames } from "@parley/slack";
+import { type Bot, channelOf, groupOf } from "./call.ts";
+import { idOf } from "./ids.ts";
+
+/** Slack has these two besides `channel`. */
+const ROOM_WORDS = ["here", "everyone"];
+
+interface Naming {
+  readonly rooms: NamedRooms;
+  readonly callsRoom: boolean;
+  /** A person as an app reads them. Undefined leaves the name as it was typed. */
+  person(accountId: number, username: string): string | undefined;
+}
+
+export function markupOf(
+  bot: Bot,
+  message: Pick<Message, "id" | "roomId" | "body" | "mentions" | "mentionsRoom">,
+  rooms: NamedRooms,
+): string {
+  // A member whom it does not mention, or a newer account, has taken the name since.
+  const isMeant = (id: number) =>
+    message.mentions.includes(id) ||
+    (id < message.id && !bot.bots.accessCache.isMember(message.roomId, id));
+  const person = (id: number) => (isMeant(id) ? `<@${idOf("U", id)}>` : undefined);
+  const write = writerOf(bot, { rooms, callsRoom: message.mentionsRoom, person });
+  return mrkdwnWith(message.body, write);
+}
+
+/** Slack's `should_escape`: names become ids, and the rest stays as it was typed. */
+export function commandTextOf(bot: Bot, text: string, rooms: NamedRooms): string {
+  const person = (id: number, username: string) => `<@${idOf("U", id)}|${username}>`;
+  return writerOf(bot, { rooms, callsRoom: true, person })(text);
+}
+
+function writerOf(bot: Bot, { rooms, callsRoom, person }: Naming): (prose: string) => string {
+  const find = (key: string) => {
+    const account = bot.bots.accessCache.accountByKey(key);
+    if (account !== undefined) return person(account.accountId, account.username) ?? "";
+    const group = groupOf(bot, key);
+    return group && `<!subteam^${idOf("S", group.id)}|@${group.name}>`;
+  };
+  const plain = (text: string) =>
+    withEmojiNames(escaped(text)).replace(ROOM_NAMING, (typed, name: string) => {
+      const id = rooms.get(name);
+      return id === undefined ? typed : `<#${channelOf(bot, id)}|${name}>`;
+    });
+  let namings = 0;
+  return (prose) => {
+    let [text, end] = ["", 0];
+    for (const { at, word } of namingsIn(prose)) {
+      if (++namings > NAMINGS_MAX) break;
+      const found = whoIs(word, find);
+      if (found === undefined) continue;
+      const all = `<!${ROOM_WORDS.includes(found.key) ? found.key : "channel"}>`;
+      const written = found.person ?? (callsRoom ? all : "");
+      if (written === "") continue;
+      text += plain(prose.slice(end, at)) + written;
+      end = at + 1 + Math.min(word.length, found.key.length);
+    }
+    return text + plain(prose.slice(end));
+  };
+}

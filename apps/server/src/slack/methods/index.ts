@@ -1,0 +1,23 @@
+// The methods of Slack's Web API that Parley serves. The reference is made from this list.
+import { OPEN_CONNECTION } from "../socket-mode.ts";
+import { CHAT_METHODS } from "./chat.ts";
+import { CONVERSATION_METHODS } from "./conversations.ts";
+import type { Method } from "./declare.ts";
+import { FILE_METHODS } from "./files.ts";
+import { REACTION_METHODS } from "./reactions.ts";
+import { SCHEDULED_METHODS } from "./scheduled.ts";
+import { TEAM_METHODS } from "./team.ts";
+import { USER_METHODS } from "./users.ts";
+
+export const METHODS: ReadonlyMap<string, Method> = new Map(
+  [
+    ...CHAT_METHODS,
+    ...SCHEDULED_METHODS,
+    ...REACTION_METHODS,
+    ...CONVERSATION_METHODS,
+    ...USER_METHODS,
+    ...TEAM_METHODS,
+    ...FILE_METHODS,
+    OPEN_CONNECTION,
+  ].map((one) => [one.name, one]),
+);

@@ -1,0 +1,12 @@
+// The events that an app can get, by the names under which it subscribes to them.
+
+export const EVENTS: Readonly<Record<string, string>> = {
+  "message.channels": "A message is sent, edited or deleted in one of the bot's public rooms.",
+  "message.groups": "The same, in a private room.",
+  "message.im": "The same, in a conversation with one person.",
+  "message.mpim": "The same, in a conversation with several.",
+  app_mention: "A message in one of its rooms mentions the bot.",
+  reaction_added: "Somebody reacts in one of its rooms.",
+  reaction_removed: "Somebody takes a reaction back.",
+  member_joined_channel: "Somebody joins one of its rooms.",
+};
