@@ -1,7 +1,8 @@
 // A team with a room and a bot, and Slack's own clients, each pointed at the servers on loopback.
-import { addBotToken, type BotScope, BotTokenKind, ParleyClient } from "@parley/client";
+import { addBotToken, type BotScope, BotTokenKind, newSecret, ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import type { Account, Ephemeral } from "@parley/protocol";
+import { readManifest } from "@parley/slack/manifest";
 import { App, type AppOptions, LogLevel } from "@slack/bolt";
 import { WebClient } from "@slack/web-api";
 import { onTestFinished } from "vitest";
@@ -35,6 +36,13 @@ export async function withBot(owner: ParleyClient, origin: string, commands: str
     ...{ account, name, roomId, roomName, token, appToken, hookPath, webWith },
     hook: origin + hookPath,
     web: webWith(token),
+    /** Resolves with its secrets, which are empty unless it names a URL. */
+    async applyManifest(manifest: object) {
+      const { change } = readManifest(JSON.stringify({ display_information: {}, ...manifest }));
+      const signingSecret = change.requestUrl && newSecret();
+      const request = { ...change, botId: account.id, signingSecret };
+      return { signingSecret, ...(await owner.call("updateBot", request)) };
+    },
     webThatMay: async (...scopes: BotScope[]) =>
       webWith(await addBotToken(owner, account, { kind: BOT_TOKEN_KIND_API, scopes })),
     /** Not yet started. It stops with the test, whose own hook a concurrent test must give. */

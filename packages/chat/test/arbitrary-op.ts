@@ -1,5 +1,5 @@
 // Random operations. Ids and names come from small pools, so most hit something. Some are absurd.
-import { ImportedMessage, LIMITS, messageOf, SendCommand } from "@parley/protocol";
+import { AppManifest, ImportedMessage, LIMITS, messageOf, SendCommand } from "@parley/protocol";
 import fc from "fast-check";
 import type { Op } from "../src/operation.ts";
 import { STATE_VERSION } from "../src/state-version.ts";
@@ -52,6 +52,9 @@ const dueAtMs = fc.constantFrom(START_MS, START_MS + 500, START_MS + HOUR_MS, 0)
 const laterId = fc.oneof({ weight: 6, arbitrary: fc.integer({ min: 31, max: 33 }) }, someId);
 
 /** Mostly what the prologue has made last: a bot, its token and a message with a link. */
+const MANIFESTS = [[], ["app_mention", "channel_created", "member_left_channel", "team_join"]].map(
+  (events) => messageOf(AppManifest, { events }),
+);
 const eventNumber = fc.integer({ min: 3_400, max: 4_000 });
 const botId = fc.oneof({ weight: 6, arbitrary: fc.integer({ min: 34, max: 40 }) }, someId);
 /** None, one with a sender, and one that is cut off. */
@@ -400,6 +403,10 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     requestUrl: fc.constantFrom(undefined, "", "https://a.test/"),
     signingSecret: fc.constantFrom("", "s".repeat(22)),
     strictOrder: fc.constantFrom(undefined, true, false),
+    manifest: fc.constantFrom(undefined, undefined, ...MANIFESTS),
+    otherUrls: fc.constantFrom(undefined, undefined, {
+      urls: [{ use: "/go", url: "https://b.test/" }],
+    }),
   }),
   op1("deleteBot", { botId, requestId: fc.constant("") }),
   op1("adoptBot", { botId, requestId: fc.constant("") }),

@@ -9,4 +9,11 @@ export const EVENTS: Readonly<Record<string, string>> = {
   reaction_added: "Somebody reacts in one of its rooms.",
   reaction_removed: "Somebody takes a reaction back.",
   member_joined_channel: "Somebody joins one of its rooms.",
+  member_left_channel: "Somebody leaves one of its rooms, or is removed.",
+  channel_created: "Somebody creates a public room.",
+  channel_rename: "A public room gets another name.",
+  channel_archive: "A public room is archived.",
+  channel_unarchive: "A public room is brought back from the archive.",
+  channel_deleted: "A public room is deleted.",
+  team_join: "A person gets an account.",
 };

@@ -2,9 +2,10 @@
 
 import { CACHED_EPOCHS, CACHED_USER_GROUPS, revisionRanges } from "@parley/chat";
 import { type Post, postsById, roomForBot } from "@parley/chat/apps";
+import { CACHED_BOTS } from "@parley/chat/identity";
 import type { BotCaller, BotGateway } from "@parley/chat/service";
 import { cleanUsername, foldName } from "@parley/chat/text";
-import { LIMITS, type Room, RoomVisibility } from "@parley/protocol";
+import { type AppManifest, LIMITS, type Room, RoomVisibility } from "@parley/protocol";
 import type { Names } from "@parley/slack";
 import { type Fields, textOf } from "@parley/slack/values";
 import { type Content, contentOf, type Source } from "./content.ts";
@@ -78,6 +79,10 @@ export async function ownRoom(bot: Bot, given: unknown): Promise<number> {
   if (room?.role) return room.id;
   const isPublic = room?.visibility === RoomVisibility.ROOM_VISIBILITY_PUBLIC;
   throw new SlackError(isPublic ? "not_in_channel" : "channel_not_found");
+}
+
+export function manifestOf({ bots, caller }: Bot): AppManifest | undefined {
+  return CACHED_BOTS.in(bots.accessCache).get(caller.identity.accountId)?.manifest;
 }
 
 export function channelOf({ bots }: Bot, roomId: number): string {

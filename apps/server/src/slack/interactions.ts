@@ -1,10 +1,11 @@
 // What an app is sent for a command or a click, and what becomes of its acknowledgement.
-import { postAt } from "@parley/chat/apps";
+import { postAt, roomsInText } from "@parley/chat/apps";
 import type { Interaction, MenuState } from "@parley/protocol";
 import { escaped, slackActionOf } from "@parley/slack";
 import { type Fields, textOf } from "@parley/slack/values";
-import { type Bot, channelOf, findRoom } from "./call.ts";
+import { type Bot, channelOf, findRoom, manifestOf } from "./call.ts";
 import { idOf, TEAM_DOMAIN, TEAM_ID, tsOf, tsOfEphemeral } from "./ids.ts";
+import { commandTextOf } from "./markup.ts";
 import { messageOf } from "./objects.ts";
 import { type Asked, respond } from "./responses.ts";
 import { urlWith } from "./tickets.ts";
@@ -25,13 +26,18 @@ async function commandOf(bot: Bot, interaction: Interaction): Promise<Delivery> 
   const { user, team, api_app_id, trigger_id } = originOf(bot, interaction);
   const { channel, response_url } = await placeOf(bot, interaction);
   const payload = {
-    ...{ command: `/${interaction.command}`, text: escaped(interaction.text) },
+    ...{ command: `/${interaction.command}`, text: await typedIn(bot, interaction) },
     ...{ user_id: user.id, user_name: user.name, team_id: team.id, team_domain: team.domain },
     ...{ channel_id: channel.id, channel_name: channel.name, is_enterprise_install: "false" },
     ...{ api_app_id, trigger_id, response_url },
   };
   const take = (later: Bot, args: Fields) => respond({ ...later, args }, interaction, true);
   return { kind: "slash_commands", payload, take };
+}
+
+async function typedIn(bot: Bot, { command, text }: Interaction): Promise<string> {
+  if (!manifestOf(bot)?.escapedCommands.includes(command)) return escaped(text);
+  return commandTextOf(bot, text, await bot.bots.ask(roomsInText, { text }, bot.caller));
 }
 
 async function clickOf(bot: Bot, interaction: Interaction): Promise<Delivery> {

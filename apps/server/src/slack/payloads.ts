@@ -1,23 +1,24 @@
 // What an app is sent: its events. They are the same over a socket and over HTTP.
 
 import { firstRestoredRevision } from "@parley/chat";
-import type { AppEvent } from "@parley/chat/apps";
+import { type AppEvent, subscriptionOf } from "@parley/chat/apps";
 import { nameOfEmoji } from "@parley/slack";
 import type { Fields } from "@parley/slack/values";
 import { type Bot, channelOf } from "./call.ts";
 import { channelTypeOf, idOf, TEAM_ID, tsOf } from "./ids.ts";
 import { markupOf } from "./markup.ts";
 import { authorOf, messageOf, secondsOf } from "./objects.ts";
+import { usersOf } from "./people.ts";
 
 /** One, except for a mention from before 0.4.0, which is two. */
-export function payloadsOfEvent(bot: Bot, happening: AppEvent): Fields[] {
+export async function payloadsOfEvent(bot: Bot, happening: AppEvent): Promise<Fields[]> {
   const { accountId } = bot.caller.identity;
   const authorization = { team_id: TEAM_ID, user_id: idOf("U", accountId), is_bot: true };
   const { number, revision, part } = happening;
   // After a restore the numbers repeat, but revisions don't. Older events keep the ids they had.
   const isRestored = revision >= firstRestoredRevision(bot.bots.accessCache);
   const serial = number.toString(36) + (isRestored ? `r${revision.toString(36)}` : "");
-  const all = eventsOf(bot, happening);
+  const all = await eventsOf(bot, happening);
   const events = part === 0 ? all : all.slice(part - 1, part);
   return events.map((event, at) => ({
     type: "event_callback",
@@ -30,16 +31,14 @@ export function payloadsOfEvent(bot: Bot, happening: AppEvent): Fields[] {
   }));
 }
 
-function eventsOf(bot: Bot, happening: AppEvent): Fields[] {
+async function eventsOf(bot: Bot, happening: AppEvent): Promise<Fields[]> {
   const { kind, post, roomId, actorId, detail } = happening;
   const channel = channelOf(bot, roomId);
   const type = channelTypeOf(bot.bots.accessCache, roomId);
   const ts = tsOf({ id: happening.revision, sentAtMs: happening.atMs });
   const user = idOf("U", actorId);
-  if (post === undefined) {
-    const place = { channel, channel_type: type === "channel" ? "C" : "G", team: TEAM_ID };
-    return [{ type: "member_joined_channel", user, ...place, event_ts: ts }];
-  }
+  if (post === undefined)
+    return [{ type: subscriptionOf(kind), ...(await subjectOf(bot, happening)), event_ts: ts }];
   const { message } = post;
   const place = { channel, channel_type: type, event_ts: ts };
   const change = { type: "message", hidden: true, ts, ...place };
@@ -73,5 +72,32 @@ function eventsOf(bot: Bot, happening: AppEvent): Fields[] {
           event_ts: ts,
         },
       ];
+  }
+}
+
+/** Of an event that is about no message. */
+async function subjectOf(bot: Bot, { kind, roomId, actorId, room }: AppEvent): Promise<Fields> {
+  const { bots, caller } = bot;
+  const [channel, user] = [channelOf(bot, roomId), idOf("U", actorId)];
+  const named = { id: channel, name: room?.name, created: secondsOf(room?.createdAtMs ?? 0) };
+  switch (kind) {
+    case "personCreated": {
+      const seeing = { ...caller, identity: bots.seeingPeople(caller.identity) };
+      const { account } = await bots.call("getAccount", { accountId: actorId }, seeing);
+      return { user: (await usersOf(bot, account ? [account] : []))[0] };
+    }
+    case "roomCreated":
+      return { channel: { ...named, creator: user, is_channel: true } };
+    case "roomRenamed":
+      return { channel: named };
+    case "roomDeleted":
+      return { channel };
+    case "roomArchived":
+    case "roomUnarchived":
+      return { channel, user };
+    default: {
+      const channel_type = channelTypeOf(bots.accessCache, roomId) === "channel" ? "C" : "G";
+      return { user, channel, channel_type, team: TEAM_ID };
+    }
   }
 }

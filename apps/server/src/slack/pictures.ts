@@ -14,10 +14,11 @@ export async function givePicture(
   { bots, caller }: Bot,
   subject: Tickets["pictures"],
 ): Promise<void> {
+  const seeing = { ...caller, identity: bots.seeingPeople(caller.identity) };
   const { data, mediaType } =
     "emoji" in subject
       ? await bots.call("getEmoji", { name: subject.emoji }, caller)
-      : await bots.call("getAvatar", { accountId: subject.accountId }, caller);
+      : await bots.call("getAvatar", { accountId: subject.accountId }, seeing);
   response.writeHead(200, {
     "content-type": mediaType || "image/png",
     "cache-control": "private, max-age=3600",

@@ -5,7 +5,16 @@ import { STATE_VERSION_0_4_0 } from "@parley/chat";
 import type { Post } from "@parley/chat/apps";
 import { dropOldest, ParleyError, type PostRequest, roomCopyId } from "@parley/protocol";
 import { isAbsent, isTrue, textOf } from "@parley/slack/values";
-import { type Bot, type Call, contentFor, findPost, ownRoom, requiredPerson } from "./call.ts";
+import {
+  type Bot,
+  type Call,
+  contentFor,
+  findPost,
+  findRoom,
+  manifestOf,
+  ownRoom,
+  requiredPerson,
+} from "./call.ts";
 import type { Source } from "./content.ts";
 import { SlackError, saying } from "./errors.ts";
 import { numberOf } from "./ids.ts";
@@ -26,11 +35,20 @@ export async function roomToPostIn(call: Call, given: unknown): Promise<number> 
   const { bots, caller } = call;
   const channel = textOf(given).trim();
   if (!channel.startsWith("@") && numberOf("UW", channel) === undefined) {
-    return await ownRoom(call, channel);
+    return await ownRoom(call, channel).catch((cause: unknown) => joined(call, channel, cause));
   }
   await bots.becomeCurrent(caller);
   const { username } = requiredPerson(call, channel);
   return (await bots.call("openDirect", { username }, caller)).room?.id ?? 0;
+}
+
+/** Slack's `chat:write.public`. Here only members write, so the room sees the bot join. */
+async function joined(call: Call, channel: string, refusal: unknown): Promise<number> {
+  const isOutside = refusal instanceof SlackError && refusal.word === "not_in_channel";
+  if (!isOutside || !manifestOf(call)?.joinsToPost) throw refusal;
+  const roomId = (await findRoom(call, channel))?.id ?? 0;
+  await call.bots.call("joinRoom", { roomId }, call.caller);
+  return roomId;
 }
 
 /** `threadRootSeq` counts if the arguments have no `thread_ts`. */

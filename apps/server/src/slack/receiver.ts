@@ -31,7 +31,7 @@ export function receiverOf(
   let acknowledgedId: unknown;
   return {
     async event(event, retries, signal) {
-      const payloads = payloadsOfEvent(bot(), event);
+      const payloads = await payloadsOfEvent(bot(), event);
       const done = payloads.findIndex(({ event_id }) => event_id === acknowledgedId);
       for (const payload of payloads.slice(done + 1)) {
         await to.carry("events_api", payload, retries, signal);

@@ -25,6 +25,7 @@ export type BotCaller = Caller & { readonly identity: Identity };
 
 const LINEARIZABLE = { consistency: Consistency.CONSISTENCY_LINEARIZABLE, minRevision: 0 };
 const WRITING = grantsOf(BotTokenKind.BOT_TOKEN_KIND_API, [BotScope.BOT_SCOPE_WRITE]);
+const SEEING_PEOPLE = grantsOf(BotTokenKind.BOT_TOKEN_KIND_API, [BotScope.BOT_SCOPE_PEOPLE]);
 
 /** Every method that waits rejects with a ParleyError. */
 export class BotGateway {
@@ -60,6 +61,11 @@ export class BotGateway {
   answering(botId: number): Identity {
     const bot = { grants: WRITING, roomId: 0 };
     return { accountId: botId, sessionId: 0, expiresAtMs: Number.MAX_SAFE_INTEGER, bot };
+  }
+
+  /** For what a bot was given to see without a token: a person in an event, and their picture. */
+  seeingPeople(identity: Identity): Identity {
+    return { ...identity, bot: { grants: SEEING_PEOPLE, roomId: 0 } };
   }
 
   /** See `Tokens.sealOf`. */

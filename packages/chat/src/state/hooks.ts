@@ -19,6 +19,10 @@ export interface HookSubjects {
   onSignInEnded: { readonly signIn: SignInRow; readonly isUnasked: boolean };
   /** The last member has left a room that is not public, so nobody can enter it any more. */
   onRoomEmptied: RoomRow;
+  /** Somebody has made it. Not called for direct or imported rooms. */
+  onRoomCreated: { readonly room: RoomRow; readonly byId: number };
+  /** It has been archived, or brought back. */
+  onRoomArchived: { readonly room: RoomRow; readonly byId: number };
   onRoomDeleted: RoomRow;
   /** Its name, topic, visibility or history. `before` is a copy. */
   onRoomChanged: { readonly room: RoomRow; readonly before: RoomRow; readonly byId: number };

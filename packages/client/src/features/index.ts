@@ -18,6 +18,7 @@ export {
   commandOfLine,
   curlLineFor,
   Ephemerals,
+  hiddenCommands,
   listBots,
   webhookPath,
 } from "./apps/bots.ts";

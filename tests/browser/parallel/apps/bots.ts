@@ -13,6 +13,11 @@ import { confirming, openConsole } from "../../steps/shell.ts";
 /** Bodies that real senders post, each with what a reader must see. */
 const PAYLOADS = outsideData("slack/payloads");
 
+const MANIFEST = `
+display_information: { name: Lunch Poll }
+features: { slash_commands: [{ command: /status }] }
+oauth_config: { scopes: { bot: [reactions:write, calls:write] } }`;
+
 interface Expected {
   readonly send: string;
   readonly words: string[];
@@ -93,6 +98,30 @@ describe.skipIf(CHROMIUM === undefined)("bots", { timeout: 300_000, concurrent: 
     await confirming(page, () => page.getByRole("button", { name: "Revoke" }).click());
     await page.getByText("Token revoked.").waitFor();
     expect(await ask()).toContain("invalid_auth");
+    expect(complaints).toEqual([]);
+  });
+
+  test("the owner pastes a manifest, sees what it asks for, and later what fails", async ({
+    expect,
+  }) => {
+    const { page, complaints } = await stage.returns(OWNER);
+    await openConsole(page, "Integrations");
+    await page.getByRole("button", { name: "Manage bots" }).click();
+    await page.getByRole("button", { name: "Set up a Slack app" }).click();
+    await page.getByLabel("Manifest").fill("name: a package");
+    await page.getByText("This is not a Slack app's manifest").waitFor();
+    await page.getByLabel("Manifest").fill(MANIFEST);
+    for (const words of ["add reactions", "Parley lacks: calls:write", "won't get /status"]) {
+      await page.getByText(words).waitFor();
+    }
+    await hasNoViolations(page);
+    await page.getByRole("button", { name: "Allow and create" }).click();
+    const token = await page.getByRole("textbox", { name: "API token" }).inputValue();
+    expect(await post(`${stage.originOf(1)}/api/users.list`, { token })).toContain("missing_scope");
+    const row = page.getByRole("listitem").filter({ hasText: "@lunch-poll" });
+    await row.getByRole("button", { name: "Manage" }).click();
+    await page.getByRole("list", { name: "Recent failures" }).getByText("users.list").waitFor();
+    await hasNoViolations(page);
     expect(complaints).toEqual([]);
   });
 

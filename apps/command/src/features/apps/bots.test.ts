@@ -1,5 +1,8 @@
 // Bots in the command and the terminal chat, against a real server and a real app.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
+import { hiddenCommands } from "@parley/client";
 import { App, LogLevel } from "@slack/bolt";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { post, signedUp, teachDeploying } from "../../../../../tests/apps/workspace.ts";
@@ -26,7 +29,7 @@ async function ann() {
     const { stdout, stderr } = await parley(line.split(" "), options);
     return stdout + stderr;
   };
-  return { client, run, address: server.address, roomId: room?.id ?? 0 };
+  return { client, run, folder: server.folder, address: server.address, roomId: room?.id ?? 0 };
 }
 
 test("a bot made by command answers a slash command and a click in the terminal", async () => {
@@ -83,4 +86,31 @@ test("the command adds, lists, revokes and deletes", { tags: "slow" }, async () 
   expect(await post(`${api}auth.test`, { token })).toContain("invalid_auth");
   expect(await run("bots update ship --request-url https://app.invalid/")).toContain("signing");
   expect(await run("link-previews on")).toBe("Link previews are on.\n");
+});
+
+test("a manifest is shown first, and makes a bot only once it is allowed", async () => {
+  const { client, run, folder } = await ann();
+  const manifest = [
+    "display_information: {name: Status Page}",
+    "features: {slash_commands: [{command: /status, url: 'http://127.0.0.1:1/status'}]}",
+    "oauth_config: {scopes: {bot: [users:read.email, calls:write]}}",
+  ];
+  writeFileSync(join(folder, "app.yaml"), `\ufeff${manifest.join("\r\n")}`, "utf16le");
+  const shown = await run("bots create page --manifest app.yaml");
+  for (const words of ["email addresses", "lacks: calls:write", "/status is one of", "--yes"]) {
+    expect(shown).toContain(words);
+  }
+  expect((await client.call("listBots")).bots).toEqual([]);
+  expect(await run("bots create page --manifest app.yaml --yes")).toContain("Signing secret");
+  expect((await client.call("listBots")).bots).toMatchObject([
+    { account: { displayName: "Status Page" }, tokens: [{ scopes: [1, 5, 7] }, {}] },
+  ]);
+  expect(await run("bot update page --order strict")).toContain("Bot updated.");
+  expect(await run("bot list")).toMatch(/request URL .*status\n.*events: none\n.*strict order/);
+});
+
+test("every command of the terminal chat is known to hide a bot's", async () => {
+  const names = (await allSlashCommands()).map(({ name }) => name);
+  const commands = [...names, "deploy"].map((name) => ({ name, about: "" }));
+  expect(hiddenCommands(commands)).toEqual(names.map((name) => `/${name}`));
 });

@@ -19,17 +19,19 @@ import {
   BotTokenKind,
   LIMITS,
   ParleyError,
+  type UpdateBotRequest,
 } from "@parley/protocol";
 import type { Connected } from "../../connect/connection.ts";
 import { inRoom, signedIn } from "../../connect/kinds.ts";
 import { linkOf } from "../../connect/links.ts";
 import { ownRoom } from "../../connect/lookups.ts";
 import { fromOne } from "../../framework/arguments.ts";
-import { argument, type Commands, flag, option, under } from "../../framework/entry.ts";
+import { argument, type Commands, flag, option, under, YES } from "../../framework/entry.ts";
 import { printable, shortTime } from "../../text/format.ts";
 import { typed } from "../../text/json.ts";
 import { accountText } from "../../text/people.ts";
 import { readFileUpTo } from "../files/file-transfer.ts";
+import { agreedManifest, warnOfHidden } from "./manifests.ts";
 
 const {
   BOT_TOKEN_KIND_API: API,
@@ -57,6 +59,8 @@ const COMMANDS = option(
   (line, before: string[] = []) => [...before, line],
 );
 
+const MANIFEST = option("--manifest <file>", "a Slack app's manifest, in JSON or YAML", givenPath);
+
 const BOT_COMMANDS: Commands = {
   create: signedIn({
     help: "create a bot with its tokens",
@@ -66,18 +70,27 @@ const BOT_COMMANDS: Commands = {
       displayName: option("--display-name <name>", "the name that people see").or(""),
       scopes: SCOPE_LIST,
       lines: COMMANDS,
+      path: MANIFEST,
+      yes: YES,
     },
-    async run({ name, room, displayName, scopes = [], lines }, connected) {
+    check: checkOneSource,
+    async run({ name, room, displayName, scopes, lines, path, yes }, connected) {
       const roomId = room === undefined ? 0 : (await ownRoom(connected, room)).id;
-      const bot = (await connected.call("createBot", { name, displayName })).account as Account;
+      const app = path === undefined ? undefined : await agreedManifest(path, yes);
+      const names = { name, displayName: displayName || (app?.displayName ?? "") };
+      const bot = (await connected.call("createBot", names)).account as Account;
       const equip = async () => {
-        const commands = lines && { commands: lines.map(commandOfLine) };
-        if (commands) await connected.call("updateBot", { botId: bot.id, commands });
+        const change = app ? { ...app, displayName: undefined } : lines && commandsOf(lines);
+        const { signingSecret, verificationToken } = change
+          ? await update(connected, bot, change)
+          : {};
+        const allowed = scopes ?? app?.manifest.scopes ?? [];
         return {
-          token: await addBotToken(connected, bot, { kind: API, scopes }),
+          token: await addBotToken(connected, bot, { kind: API, scopes: allowed }),
           appToken: await addBotToken(connected, bot, { kind: APP }),
           webhookUrl: roomId === 0 ? "" : await addWebhook(connected, bot, roomId),
           apiUrl: urlOf(connected, "/api/"),
+          ...(signingSecret && { signingSecret, verificationToken }),
         };
       };
       // A bot without tokens would only keep its name from the next try.
@@ -90,6 +103,8 @@ const BOT_COMMANDS: Commands = {
         `  Token        ${made.token}`,
         `  App token    ${made.appToken}`,
         ...(roomId === 0 ? [] : [`  Webhook URL  ${made.webhookUrl}`]),
+        ...(made.signingSecret ? [`  Signing secret  ${made.signingSecret}`] : []),
+        ...tokenLines(made),
         `Slack's clients need the API URL ${made.apiUrl}`,
       ]);
     },
@@ -110,31 +125,35 @@ const BOT_COMMANDS: Commands = {
         "strict: an event that the app ignores holds up later ones; relaxed: it does not",
         isStrict,
       ),
+      path: MANIFEST,
+      yes: YES,
     },
+    check: checkOneSource,
     async run(given, connected) {
       const { name, displayName, picture, room, lines, noCommands, requestUrl, strictOrder } =
         given;
       const bot = await botNamed(connected, name);
+      const app =
+        given.path === undefined ? undefined : await agreedManifest(given.path, given.yes);
       const data = picture && (await readFileUpTo(picture, LIMITS.avatarBytesMax));
       if (data) await connected.call("setAvatar", { accountId: bot.id, data });
       if (room !== undefined) await addBotTo(connected, bot, (await ownRoom(connected, room)).id);
-      const commands =
-        lines || noCommands ? { commands: (lines ?? []).map(commandOfLine) } : undefined;
-      const signingSecret = requestUrl ? newSecret() : "";
+      const commands = (lines || noCommands) && commandsOf(lines ?? []);
       const change = {
-        botId: bot.id,
+        ...app,
+        ...commands,
+        ...(requestUrl !== undefined && { requestUrl }),
         displayName,
-        commands,
-        requestUrl,
-        signingSecret,
         strictOrder,
       };
-      const reply = await connected.call("updateBot", change);
-      const shown = signingSecret && [
-        `The app needs this signing secret. ${ONCE}`,
-        `  ${signingSecret}`,
-      ];
-      connected.print({ ...reply, signingSecret }, "Bot updated.", shown || []);
+      const reply = await update(connected, bot, change);
+      connected.print(reply, [
+        "Bot updated.",
+        ...(app ? ["Its tokens keep their scopes. `parley bot token` makes another."] : []),
+        ...(reply.signingSecret ? [`The app needs this signing secret. ${ONCE}`] : []),
+        ...(reply.signingSecret ? [`  ${reply.signingSecret}`] : []),
+        ...tokenLines(reply),
+      ]);
     },
   }),
 
@@ -232,6 +251,32 @@ export const commands: Commands = {
   ...under("bot", BOT_COMMANDS),
 };
 
+function checkOneSource(given: { path?: unknown; lines?: unknown; requestUrl?: unknown }): void {
+  if (given.path === undefined || (given.lines ?? given.requestUrl) === undefined) return;
+  throw new UsageError("A manifest names the app's commands and URLs. Change them there.");
+}
+
+function commandsOf(lines: readonly string[]): Pick<UpdateBotRequest, "commands"> {
+  const commands = lines.map(commandOfLine);
+  warnOfHidden(commands);
+  return { commands: { commands } };
+}
+
+/** A request URL gets a new signing secret. */
+async function update({ call }: Connected, bot: Account, change: Partial<UpdateBotRequest>) {
+  const signingSecret = change.requestUrl ? newSecret() : "";
+  return {
+    ...(await call("updateBot", { ...change, botId: bot.id, signingSecret })),
+    signingSecret,
+  };
+}
+
+function tokenLines({ verificationToken }: { verificationToken?: string | undefined }): string[] {
+  return verificationToken
+    ? [`An older app checks the verification token ${verificationToken}`]
+    : [];
+}
+
 function scopeNamed(name: string): BotScope {
   const scope = SCOPES.get(name.trim().toLowerCase());
   if (scope !== undefined) return scope;
@@ -271,6 +316,8 @@ function botLines(bot: Bot): string[] {
     ...tokens.map(tokenLine),
     ...commands.map(({ name, about }) => `/${name}  ${pc.dim(printable(about))}`),
     requestUrl && `request URL ${printable(requestUrl)}${pausedMark(requestUrlPaused)}`,
+    ...(bot.otherUrls?.urls ?? []).map(({ use, url }) => `URL for ${use} ${printable(url)}`),
+    bot.manifest && `events: ${bot.manifest.events.join(", ") || "none"}`,
     events.waitingEvents > 0 && pc.yellow(`events waiting for the app: ${events.waitingEvents}`),
     events.missedEvents > 0 && pc.red(`events that it has missed: ${events.missedEvents}`),
     events.ignoredEvents && pc.yellow(`events that it has ignored: ${events.ignoredEvents}`),

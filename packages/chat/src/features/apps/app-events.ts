@@ -1,7 +1,7 @@
 // What happens in a bot's rooms waits here until its app has acknowledged it. Catch-up can't serve
 // apps, since it merges edits and takes a reaction for any change. A row only names its message, so
 // what is deleted meanwhile is never delivered. Nothing is written until an app first connects.
-import { LIMITS, MentionList } from "@parley/protocol";
+import { LIMITS } from "@parley/protocol";
 import { CachedMap } from "../../access-cache.ts";
 import { NO_BYTES } from "../../bytes.ts";
 import { denied, ensure, isId } from "../../checks.ts";
@@ -11,13 +11,14 @@ import { erasedByAge, erasedWithMessage, SWEPT_ROWS_MAX } from "../../life-cycle
 import { internalCommand, internalRead, logged } from "../../operation.ts";
 import { scalar } from "../../sql/database.ts";
 import { int, rowId, Table, text } from "../../sql/table.ts";
-import { isDirect } from "../../state/access.ts";
+import { isPublic } from "../../state/access.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
 import type { ChatState } from "../../state/state.ts";
-import type { MessageRow } from "../../state/tables.ts";
+import type { MessageRow, RoomRow } from "../../state/tables.ts";
 import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { revisionsUpTo } from "../shared/epoch-store.ts";
 import { type Post, visiblePost } from "./post-reads.ts";
+import { type AppEventKind, isOfTeam, partsFor } from "./subscriptions.ts";
 
 const PAGE_SIZE = 20;
 /** The single events that one command settles. */
@@ -80,22 +81,22 @@ const EDITS = EVENTS.where("kind = 'edited' AND message_id = ?");
 /** The number of each listening app's newest event. */
 export const LAST_APP_EVENTS = new CachedMap<number>("app events");
 
-export type AppEventKind = "sent" | "edited" | "deleted" | "reacted" | "unreacted" | "joined";
-
 export interface AppEvent
   extends Pick<
     EventRow,
     "number" | "revision" | "roomId" | "actorId" | "detail" | "atMs" | "part"
   > {
   readonly kind: AppEventKind;
-  /** In its present form. Undefined for somebody who joined. */
+  /** In its present form. Undefined unless it is about a message. */
   readonly post: Post | undefined;
+  /** As it is now. Only an event about a room itself has it. */
+  readonly room?: Pick<RoomRow, "name" | "createdAtMs">;
 }
 
 /** The bots whose apps listen, ascending. */
 const listenersOf = onePer(({ db }: ChatState) => db.all(ALL_QUEUES).map((it) => it.accountId));
 
-/** Queues the event for the apps of the room's bots. */
+/** Queues the event for the apps that subscribe to it. */
 function tellApps(
   context: ApplyContext,
   kind: AppEventKind,
@@ -105,10 +106,8 @@ function tellApps(
 ): void {
   const { state, db, revision, dateMs: atMs, ageMs } = context;
   for (const accountId of listenersOf(state)) {
-    if (state.member(roomId, accountId) === undefined) continue;
     const event = { accountId, kind, revision, roomId, messageId: message?.id ?? 0, actorId };
-    const isMention = kind === "sent" && message && mentions(context, message, accountId);
-    for (const part of isMention ? [1, 2] : [0]) {
+    for (const part of partsFor(state, accountId, kind, roomId, message)) {
       const queue = db.get(QUEUES.byKey, accountId) as QueueRow;
       const number = queue.last + 1;
       db.insert(EVENTS, { ...event, number, detail, atMs, ageMs, part });
@@ -118,12 +117,8 @@ function tellApps(
   }
 }
 
-/** In a conversation of two, every message is meant for the bot. */
-function mentions({ state }: ApplyContext, message: MessageRow, botId: number): boolean {
-  const room = state.room(message.roomId);
-  if (state.stateVersion < STATE_VERSION_0_4_0 || message.mentions === null || !room) return false;
-  if (isDirect(room) && room.memberCount <= 2) return false;
-  return MentionList.decode(message.mentions).accountIds.includes(botId);
+function tellOfRoom(context: ApplyContext, kind: AppEventKind, room: RoomRow, byId: number): void {
+  if (isPublic(room)) tellApps(context, kind, room.id, byId);
 }
 
 /** Deletes events of the queue. Their number is added to `count`. */
@@ -238,11 +233,18 @@ export const waitingAppEvents = internalRead(
 function eventOf(rows: Rows, row: EventRow): AppEvent | undefined {
   const { accountId, number, revision, roomId, messageId, actorId, detail, atMs, part } = row;
   const kind = row.kind as AppEventKind;
+  const event = { number, kind, revision, roomId, actorId, detail, atMs, part, post: undefined };
+  if (kind === "personCreated") return rows.account(actorId)?.deleted ? undefined : event;
+  if (isOfTeam(kind)) {
+    const room = rows.room(roomId);
+    if (!room || !isPublic(room) || room.deleted !== (kind === "roomDeleted")) return undefined;
+    return { ...event, room: { name: room.name, createdAtMs: room.createdAtMs } };
+  }
   if (!rows.memberRow(roomId, accountId)?.role) return undefined;
   const post = messageId === 0 ? undefined : visiblePost(rows, accountId, messageId);
   if (messageId !== 0 && post === undefined) return undefined;
   if (post?.message.deleted && (kind === "sent" || kind === "edited")) return undefined;
-  return { number, kind, revision, roomId, actorId, detail, atMs, part, post };
+  return { ...event, post };
 }
 
 export const APP_EVENTS_FEATURE: Feature = {
@@ -270,6 +272,16 @@ export const APP_EVENTS_FEATURE: Feature = {
   onMemberJoined(context, { member }) {
     tellApps(context, "joined", member.roomId, member.accountId);
   },
+  onMemberLeft: (context, { roomId, accountId }) => tellApps(context, "left", roomId, accountId),
+  onAccountCreated: (context, { id }) => tellApps(context, "personCreated", 0, id),
+  onRoomCreated: (context, { room, byId }) => tellOfRoom(context, "roomCreated", room, byId),
+  onRoomChanged(context, { room, before, byId }) {
+    if (room.name !== before.name) tellOfRoom(context, "roomRenamed", room, byId);
+  },
+  onRoomArchived(context, { room, byId }) {
+    tellOfRoom(context, room.archived ? "roomArchived" : "roomUnarchived", room, byId);
+  },
+  onRoomDeleted: (context, room) => tellOfRoom(context, "roomDeleted", room, 0),
   onEpochBegun(context, { dropOverdue }) {
     const { db } = context;
     for (const { accountId, last } of dropOverdue ? db.all(ALL_QUEUES) : []) {

@@ -148,7 +148,7 @@ const adoptBot = write("adoptBot", {
       if (credentialKindOf(token) === Kind.token && isOthers(Kind.token, token.id))
         closeSignIn(context, token);
     }
-    const url = isOthers(Kind.requestUrl) && { requestUrl: "", signingSecret: "" };
+    const url = isOthers(Kind.requestUrl) && { requestUrl: "", signingSecret: "", otherUrls: null };
     saveBot(context, { ...resealed(bot), ...url, makerId: admin.id });
     stopIfUnreachable(context, botId);
     tellRooms(context, { ...CREDENTIALS.blank, accountId: botId }, NOTICES.adopted(admin.username));

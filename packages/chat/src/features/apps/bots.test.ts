@@ -1,4 +1,5 @@
 import {
+  AppManifest,
   BotScope,
   BotTokenKind,
   Card,
@@ -150,6 +151,21 @@ test("a room's admins manage its webhook, and the owner can't turn it into a rea
   expect(await ann.refusal("updateBot", address)).toBe("PERMISSION_DENIED");
   for (const person of [bob, cy]) await person.call("leaveRoom", { roomId });
   expect((await ann.call("listBots")).bots).toEqual([]);
+});
+
+test("P12, P13: only its maker and the owner give a bot a manifest, and its URLs end at adoption", async () => {
+  const { ann, bob, cy } = await team();
+  for (const username of ["bob", "cy"]) await ann.call("setAccountRole", { username, role: 3 });
+  const botId = (await bob.call("createBot", { name: "bot" })).account?.id ?? 0;
+  const manifest = messageOf(AppManifest, { events: ["team_join"] });
+  expect(await cy.refusal("updateBot", { botId, manifest })).toBe("PERMISSION_DENIED instance");
+  const otherUrls = { urls: [{ use: "interactions", url: "https://bob.test/clicks" }] };
+  expect(await cy.refusal("updateBot", { botId, otherUrls })).toBe("INVALID_ARGUMENT");
+  const address = { requestUrl: "https://bob.test/", signingSecret: SECRET, otherUrls };
+  await bob.call("updateBot", { botId, manifest, ...address });
+  expect((await ann.call("listBots")).bots).toMatchObject([{ manifest, otherUrls }]);
+  await ann.call("adoptBot", { botId });
+  expect((await ann.call("listBots")).bots).toMatchObject([{ manifest, otherUrls: undefined }]);
 });
 
 test("a card's words are its body, its links are checked, and an edit or a deletion removes it", async () => {

@@ -2,10 +2,13 @@
 // A room's admins add webhooks, each a bot of its own that ends with the room.
 
 import {
+  AppManifest,
+  AppUrls,
   type Bot,
   type BotCommand,
   BotCommands,
   BotTokenKind,
+  encode,
   LIMITS,
   RoomRemovalReason,
   RoomRole,
@@ -58,13 +61,20 @@ import {
 } from "../rooms/index.ts";
 import { backlogOf, startListening } from "./app-events.ts";
 import { addToken, checkUnused, stopIfUnreachable, tokenHashOf, tokenView } from "./bot-tokens.ts";
+import {
+  COMMAND_NAME,
+  checkManifest,
+  checkOtherUrls,
+  checkUrl,
+  storedManifest,
+  verificationTokenOf,
+} from "./manifests.ts";
 
 const { BOT_TOKEN_KIND_WEBHOOK: WEBHOOK } = BotTokenKind;
 const SEAL_KEY_BYTES = 32;
 const STEM_LENGTH_MAX = 24;
 const PAGE_SIZE = 100;
 const ABOUT: Line = { what: "A command's description", bytesMax: LIMITS.botCommandAboutBytesMax };
-const REQUEST_URL: Line = { what: "The request URL", bytesMax: LIMITS.requestUrlBytesMax };
 const SIGNING_SECRET: Line = { what: "The signing secret", bytesMax: LIMITS.secretCharactersMax };
 
 const ALL = BOTS.where("account_id > ? ORDER BY account_id LIMIT ?");
@@ -169,58 +179,66 @@ function addBot(
 }
 
 const updateBot = write("updateBot", {
-  since: ({ strictOrder }) =>
-    strictOrder === undefined ? STATE_VERSION_0_3_0 : STATE_VERSION_0_4_0,
+  since: ({ strictOrder, manifest, otherUrls }) =>
+    (strictOrder ?? manifest ?? otherUrls) === undefined
+      ? STATE_VERSION_0_3_0
+      : STATE_VERSION_0_4_0,
   costUs: 10_000,
-  prepare: ({ botId, displayName, commands, requestUrl, signingSecret, strictOrder }) => ({
-    botId,
-    strictOrder,
+  prepare: ({ requestId: _, displayName, commands, requestUrl, ...rest }) => ({
+    ...rest,
     displayName: displayName === undefined ? undefined : validateDisplayName(displayName, ""),
     commands: commands && { commands: commands.commands.map(cleanCommand) },
     requestUrl: requestUrl?.trim(),
-    signingSecret,
   }),
-  check({ botId, displayName, commands, requestUrl, signingSecret }) {
+  check({ botId, displayName, commands, requestUrl, signingSecret, manifest, otherUrls }) {
     checkId(botId, "An account");
     if (displayName !== undefined) checkLine(LINES.displayName, displayName);
     if (commands !== undefined) checkCommands(commands.commands);
-    checkLine(REQUEST_URL, requestUrl ?? "", 0);
-    ensure(!requestUrl || /^https?:\/\/\S+$/i.test(requestUrl), "A request URL begins with http.");
+    checkUrl(requestUrl ?? "");
     checkLine(SIGNING_SECRET, signingSecret, 0);
     const fits = requestUrl ? signingSecret.length >= LIMITS.secretCharactersMin : !signingSecret;
     ensure(
       fits,
       `A request URL needs a signing secret of ${LIMITS.secretCharactersMin} characters.`,
     );
+    if (manifest !== undefined) checkManifest(manifest);
+    if (otherUrls !== undefined) checkOtherUrls(otherUrls, requestUrl);
   },
-  retryKey: ({ botId, displayName, commands, requestUrl, strictOrder }) => [
+  retryKey: ({ botId, displayName, commands, requestUrl, strictOrder, manifest, otherUrls }) => [
     botId,
     displayName,
     commands && BotCommands.encode(commands).finish(),
     requestUrl,
     strictOrder,
+    manifest && storedManifest(manifest),
+    otherUrls && AppUrls.encode(otherUrls).finish(),
   ],
   audit: ({ botId }) => ({ action: "bot.update", accountId: botId }),
   apply(context, actor, command) {
-    const { botId, displayName, commands, requestUrl, signingSecret, strictOrder } = command;
+    const { botId, displayName, commands, requestUrl, signingSecret, strictOrder, manifest } =
+      command;
     const { account, bot } = managedBot(context, actor, botId);
-    if (bot.roomId !== 0 && (commands !== undefined || requestUrl !== undefined)) {
+    if (bot.roomId !== 0 && (commands ?? requestUrl ?? manifest) !== undefined) {
       throw denied("A room's webhook only posts. It has no commands and no events.");
     }
-    if (requestUrl) checkMayReadAs(actor, bot);
+    if (requestUrl || manifest) checkMayReadAs(actor, bot);
     if (displayName && displayName !== account.displayName) {
       context.publishAccount(account, { displayName });
     }
     const url = { accountId: botId, kind: Kind.requestUrl, paused: account.deactivated };
     if (requestUrl) issue(context, { ...url, ...onWordOf(actor) });
+    const otherUrls = command.otherUrls?.urls.length ? encode(AppUrls, command.otherUrls) : null;
     saveBot(context, {
       ...bot,
       ...(commands && { commands: BotCommands.encode(commands).finish() }),
-      ...(requestUrl !== undefined && { requestUrl, signingSecret }),
+      ...(requestUrl !== undefined && { requestUrl, signingSecret, otherUrls }),
       ...(strictOrder !== undefined && { skipsIgnored: !strictOrder }),
+      ...(manifest && { manifest: storedManifest(manifest) }),
     });
     if (requestUrl) startListening(context, botId);
     else stopIfUnreachable(context, botId);
+    const hasToken = requestUrl && context.state.stateVersion >= STATE_VERSION_0_4_0;
+    return hasToken ? { verificationToken: verificationTokenOf(signingSecret) } : undefined;
   },
 });
 
@@ -232,7 +250,7 @@ function checkCommands(commands: readonly BotCommand[]): void {
   const { botCommandsMax: limit } = LIMITS;
   ensure(commands.length <= limit, `A bot can have ${limit} commands.`, "bots");
   for (const { name, about } of commands) {
-    ensure(/^[a-z\d_-]{1,32}$/.test(name), "A command has 1–32 letters, digits, - and _.");
+    ensure(COMMAND_NAME.test(name), "A command has 1–32 letters, digits, - and _.");
     checkLine(ABOUT, about, 0);
   }
   const names = new Set(commands.map(({ name }) => name));
@@ -283,6 +301,8 @@ function botView(rows: Rows, bot: BotRow): Bot {
     requestUrl,
     requestUrlPaused: isPaused || undefined,
     strictOrder: (roomId === 0 && !bot.skipsIgnored) || undefined,
+    manifest: bot.manifest ? AppManifest.decode(bot.manifest) : undefined,
+    otherUrls: bot.otherUrls ? AppUrls.decode(bot.otherUrls) : undefined,
     maker: maker && accountView(maker),
     ...backlogOf(rows, accountId),
   };

@@ -8,6 +8,7 @@ export {
   waitingAppEvents,
 } from "./app-events.ts";
 export { credentialKindOf } from "./bot-tokens.ts";
+export { verificationTokenOf } from "./manifests.ts";
 export { detailsOfPeople, type PersonDetails, personAtEmail } from "./people-reads.ts";
 export {
   type NamedRooms,
@@ -24,3 +25,4 @@ export {
   scheduledPosts,
 } from "./post-reads.ts";
 export { checkContent, orNull } from "./posts.ts";
+export { subscriptionOf } from "./subscriptions.ts";

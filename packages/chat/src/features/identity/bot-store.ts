@@ -1,10 +1,17 @@
 // What a bot has besides its account, and who manages it.
 
-import { type BotCommand, BotCommands, ParleyError } from "@parley/protocol";
+import {
+  AppManifest,
+  type AppUrl,
+  AppUrls,
+  type BotCommand,
+  BotCommands,
+  ParleyError,
+} from "@parley/protocol";
 import { CachedMap } from "../../access-cache.ts";
 import { hexOf } from "../../bytes.ts";
 import { administers, checkRank, denied } from "../../checks.ts";
-import { blob, bool, int, rowId, Table, text } from "../../sql/table.ts";
+import { blob, blobOrNull, bool, int, rowId, Table, text } from "../../sql/table.ts";
 import { isAdmin, managesNoRoom } from "../../state/access.ts";
 import type { AccessChange } from "../../state/changes.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
@@ -27,6 +34,9 @@ export const BOTS = new Table("bots", {
     signingSecret: text,
     /** An event that its app ignores holds up no other. */
     skipsIgnored: bool,
+    /** An encoded AppManifest, and encoded AppUrls. */
+    manifest: blobOrNull,
+    otherUrls: blobOrNull,
   },
   addedFrom: "skipsIgnored",
   indexes: { bots_by_maker: "(maker_id)", bots_by_room: "(room_id)" },
@@ -37,6 +47,9 @@ export interface CachedBot extends Pick<BotRow, "requestUrl" | "signingSecret" |
   /** In hex. */
   readonly sealKey: string;
   readonly commands: readonly BotCommand[];
+  readonly manifest?: AppManifest;
+  /** They count only while it has a request URL. */
+  readonly otherUrls?: readonly AppUrl[];
 }
 export const CACHED_BOTS = new CachedMap<CachedBot>("bots");
 
@@ -46,11 +59,9 @@ export function botChange(rows: Rows, bot: BotRow): AccessChange {
   const { commands } = BotCommands.decode(bot.commands);
   const sealKey = hexOf(bot.sealKey);
   return CACHED_BOTS.change(accountId, {
-    sealKey,
-    commands,
-    requestUrl,
-    signingSecret,
-    skipsIgnored,
+    ...{ sealKey, commands, requestUrl, signingSecret, skipsIgnored },
+    ...(bot.manifest && { manifest: AppManifest.decode(bot.manifest) }),
+    ...(bot.otherUrls && { otherUrls: AppUrls.decode(bot.otherUrls).urls }),
   });
 }
 

@@ -35,9 +35,11 @@ const setRoomRules = write("setRoomRules", {
         `There can be ${max} default rooms.`,
       );
     }
+    const wasArchived = room.archived;
     state.saveRoom(room, { archived, announcements, isDefault, infoRevision: revision });
     context.roomActivity(room);
     publishRoom(context, room);
+    if (archived !== wasArchived) context.tell("onRoomArchived", { room, byId: account.id });
     return { room: ownRoomView(context, room, account) };
   },
 });

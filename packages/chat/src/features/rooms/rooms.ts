@@ -86,6 +86,7 @@ const createRoom = write("createRoom", {
     checkNameFree(context, { ...ROOMS.blank, ...fields });
     checkRoomLimits(context, account.id);
     const room = foundRoom(context, fields, [account.id], RoomRole.ROOM_ROLE_OWNER);
+    context.tell("onRoomCreated", { room, byId: account.id });
     return { room: ownRoomView(context, room, account) };
   },
 });

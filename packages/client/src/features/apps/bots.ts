@@ -17,6 +17,19 @@ type Caller = Pick<ParleyClient, "call">;
 /** Older ones are forgotten (P11). */
 const EPHEMERALS_MAX = 50;
 
+/** Those of the page and the terminal chat. They come before a bot's command of the same name. */
+const BUILT_IN_COMMANDS = `accounts activity attach banned block bookmark click create delete delete-room dm edit follow
+  forward help history invite invite-link invite-links join kick later leave mute mute-member
+  my-status name notifications notify open-history password-link pin pinning pins private quit react
+  read receipts registration remind rename reply role rooms save saved schedule search seen sessions
+  show star status thread threads topic unread unsent who whois`;
+
+/** Those of a bot's commands that people can't reach, each with its slash. */
+export function hiddenCommands(commands: readonly BotCommand[]): string[] {
+  const builtIn = BUILT_IN_COMMANDS.split(/\s+/);
+  return commands.flatMap(({ name }) => (builtIn.includes(name.toLowerCase()) ? `/${name}` : []));
+}
+
 /** The path of a webhook's URL. */
 export function webhookPath(secret: string): string {
   return `/hooks/${secret}`;

@@ -18,6 +18,7 @@ import { isDirect, momentName, personName } from "../../../../ui/format.ts";
 import type { Run } from "../../../../ui/hooks.ts";
 import { Button, QuietButton, Status } from "../../../../ui/parts.tsx";
 import { PictureChoice } from "../../../identity/own-picture/on-demand/own-picture.tsx";
+import { HiddenCommands, ManifestForm } from "./manifest.tsx";
 import { Adopt, Keep, lastUse, Secret } from "./parts.tsx";
 import { t } from "./texts.ts";
 
@@ -57,6 +58,7 @@ interface Props {
 export function BotDetails(props: Props) {
   const { bot, account, run } = props;
   const { client } = useChat();
+  const isUpgraded = useIsSurelyUpgraded();
   const rename: Submit = (value) =>
     run(
       () => client.call("updateBot", { botId: account.id, displayName: value("name") }),
@@ -90,6 +92,7 @@ export function BotDetails(props: Props) {
         {bot.roomId === 0 && <NewToken {...props} />}
       </section>
       {bot.roomId === 0 && <App {...props} />}
+      {bot.roomId === 0 && isUpgraded && <ManifestForm account={account} run={run} />}
       {bot.roomId === 0 && <Deliveries {...props} />}
     </>
   );
@@ -115,12 +118,12 @@ function TokenRow({ token, run }: { readonly token: BotToken; readonly run: Run 
   );
 }
 
-function NewToken({ account, run }: Props) {
+function NewToken({ bot, account, run }: Props) {
   const { client } = useChat();
   const rooms = useRooms().rooms.filter((room) => !isDirect(room));
   const [kind, setKind] = useState<BotTokenKind>(API);
   const [roomId, setRoomId] = useState(rooms[0]?.id ?? 0);
-  const [scopes, setScopes] = useState<BotScope[]>(DEFAULT_SCOPES);
+  const [scopes, setScopes] = useState<BotScope[]>(bot.manifest?.scopes ?? DEFAULT_SCOPES);
   const [made, setMade] = useState<{ label: string; value: string }>();
   const toggle = (scope: BotScope) =>
     setScopes(scopes.includes(scope) ? scopes.filter((one) => one !== scope) : [...scopes, scope]);
@@ -194,10 +197,18 @@ function App({ bot, account: { id: botId }, run }: Props) {
       <section>
         <h3>{t("bot.app")}</h3>
         <label htmlFor={id}>{t("bot.commands")}</label>
-        <textarea id={id} name="commands" rows={3} defaultValue={lines.join("\n")} />
+        <textarea
+          key={lines.join()}
+          id={id}
+          name="commands"
+          rows={3}
+          defaultValue={lines.join("\n")}
+        />
         <small>{t("bot.commandsHint")}</small>
+        <HiddenCommands commands={bot.commands} />
         {bot.requestUrlPaused && <Status text={t("bot.urlPaused", { url: bot.requestUrl })} />}
         <Field
+          key={workingUrl}
           label={t("bot.requestUrl")}
           hint={t("bot.requestUrlHint")}
           name="url"

@@ -1,13 +1,15 @@
 // A room's webhooks, for its admins, and all bots, for the instance's owner.
 import { newSecret, webhookPath } from "@parley/client/browser";
 import { useState } from "react";
+import { useIsSurelyUpgraded } from "../../../../releases/0.3.0.ts";
 import { useChat } from "../../../../ui/chat-context.ts";
 import { Field, Form, type Submit } from "../../../../ui/form.tsx";
 import { personName } from "../../../../ui/format.ts";
 import { Modal } from "../../../../ui/modal.tsx";
 import type { DialogProps } from "../../../../ui/open-dialog.ts";
-import { Outcome, PrimaryButton, QuietButton } from "../../../../ui/parts.tsx";
+import { Button, Outcome, PrimaryButton, QuietButton } from "../../../../ui/parts.tsx";
 import { BotDetails } from "./details.tsx";
+import { ManifestForm } from "./manifest.tsx";
 import { BotRow, Secret, useBots } from "./parts.tsx";
 import { t } from "./texts.ts";
 
@@ -50,6 +52,8 @@ export function BotsDialog({ onClose }: DialogProps) {
   const { client } = useChat();
   const { bots, run, ...outcome } = useBots(0);
   const [openId, setOpenId] = useState<number>();
+  const [isOfManifest, setIsOfManifest] = useState(false);
+  const isUpgraded = useIsSurelyUpgraded();
   const opened = bots.find(({ account }) => account?.id === openId);
   const create: Submit = (value) =>
     run(async () => {
@@ -81,6 +85,12 @@ export function BotsDialog({ onClose }: DialogProps) {
             />
             <PrimaryButton type="submit" label={t("bot.create")} />
           </Form>
+          {isOfManifest && <ManifestForm run={run} />}
+          {isUpgraded && !isOfManifest && (
+            <div className="row-buttons">
+              <Button label={t("manifest.title")} onClick={() => setIsOfManifest(true)} />
+            </div>
+          )}
           <ul className="people">
             {bots.map((bot) => (
               <BotRow key={bot.account?.id} bot={bot} run={run}>

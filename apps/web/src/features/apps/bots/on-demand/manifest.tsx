@@ -1,0 +1,149 @@
+// Sets an app up from its manifest. The admin first sees what it may do, and what Parley lacks.
+import {
+  type Account,
+  addBotToken,
+  type BotCommand,
+  BotScope,
+  BotTokenKind,
+  hiddenCommands,
+  newSecret,
+} from "@parley/client/browser";
+import { type AppPlan, readManifest } from "@parley/slack/manifest";
+import { useId, useMemo, useState } from "react";
+import { useChat } from "../../../../ui/chat-context.ts";
+import { Field, Form, type Submit } from "../../../../ui/form.tsx";
+import type { Run } from "../../../../ui/hooks.ts";
+import { Alert, PrimaryButton, Status } from "../../../../ui/parts.tsx";
+import { Secret } from "./parts.tsx";
+import { t } from "./texts.ts";
+
+const ALLOWED = new Map<BotScope, string>([
+  [BotScope.BOT_SCOPE_WRITE, t("manifest.write")],
+  [BotScope.BOT_SCOPE_READ, t("manifest.read")],
+  [BotScope.BOT_SCOPE_REACT, t("manifest.react")],
+  [BotScope.BOT_SCOPE_FILES, t("manifest.files")],
+  [BotScope.BOT_SCOPE_PEOPLE, t("manifest.people")],
+  [BotScope.BOT_SCOPE_JOIN, t("manifest.join")],
+  [BotScope.BOT_SCOPE_EMAIL, t("manifest.email")],
+]);
+
+type Secrets = readonly (readonly [label: string, value: string | undefined])[];
+
+function planIn(text: string): { plan?: AppPlan; problem?: string } {
+  try {
+    return text.trim() === "" ? {} : { plan: readManifest(text) };
+  } catch (cause) {
+    return { problem: (cause as Error).message };
+  }
+}
+
+/** Without an account, it makes a bot with its tokens. */
+export function ManifestForm({ account, run }: { readonly account?: Account; readonly run: Run }) {
+  const { client } = useChat();
+  const id = useId();
+  const [text, setText] = useState("");
+  const [secrets, setSecrets] = useState<Secrets>([]);
+  const { plan, problem = "" } = useMemo(() => planIn(text), [text]);
+  const apply = async (bot: Account, { change }: AppPlan): Promise<Secrets> => {
+    const signingSecret = change.requestUrl && newSecret();
+    const request = { ...change, displayName: undefined, botId: bot.id, signingSecret };
+    const { verificationToken } = await client.call("updateBot", request);
+    return [
+      [t("bot.signingSecret"), signingSecret],
+      [t("manifest.verificationToken"), verificationToken],
+    ];
+  };
+  const create = async (name: string, app: AppPlan): Promise<Secrets> => {
+    const { displayName = "", requestUrl, manifest } = app.change;
+    const bot = (await client.call("createBot", { name, displayName })).account as Account;
+    const tokenOf = (kind: BotTokenKind, scopes: BotScope[] = []) =>
+      addBotToken(client, bot, { kind, scopes });
+    try {
+      return [
+        [t("bot.apiToken"), await tokenOf(BotTokenKind.BOT_TOKEN_KIND_API, manifest.scopes)],
+        [t("bot.appToken"), requestUrl ? "" : await tokenOf(BotTokenKind.BOT_TOKEN_KIND_APP)],
+        ...(await apply(bot, app)),
+      ];
+    } catch (cause) {
+      // It would only keep its name from the next try.
+      await client.call("deleteBot", { botId: bot.id }).catch(() => {});
+      throw cause;
+    }
+  };
+  const submit: Submit = (value) =>
+    plan &&
+    run(
+      async () => {
+        setSecrets(await (account ? apply(account, plan) : create(value("name"), plan)));
+        setText("");
+      },
+      account ? t("manifest.applied") : t("bot.created"),
+    );
+  return (
+    <Form onSubmit={submit}>
+      <section>
+        <label htmlFor={id}>{t("manifest.label")}</label>
+        <textarea
+          id={id}
+          dir="ltr"
+          rows={plan ? 3 : 6}
+          spellCheck={false}
+          value={text}
+          onChange={({ target }) => setText(target.value)}
+        />
+        <small>{t("manifest.hint")}</small>
+        <Alert text={problem} />
+        {plan && <Summary plan={plan} />}
+        {plan && !account && (
+          <Field
+            label={t("manifest.username")}
+            name="name"
+            required
+            autoCapitalize="none"
+            defaultValue={plan.change.displayName?.toLowerCase().replace(/\s+/g, "-")}
+          />
+        )}
+        {plan && (
+          <div className="row-buttons">
+            <PrimaryButton
+              type="submit"
+              label={account ? t("manifest.apply") : t("manifest.create")}
+            />
+          </div>
+        )}
+      </section>
+      {secrets.map(([label, value]) => value && <Secret key={label} label={label} value={value} />)}
+      {secrets.length > 0 && (
+        <Status text={t("manifest.apiUrl", { url: `${location.origin}/api/` })} />
+      )}
+    </Form>
+  );
+}
+
+function Summary({ plan: { change, lacking } }: { readonly plan: AppPlan }) {
+  const { manifest, commands, requestUrl, otherUrls } = change;
+  const listOf = (items: readonly string[]) => [...new Set(items)].filter(Boolean).join(", ");
+  const events = listOf(manifest.events);
+  const names = listOf(commands.commands.map(({ name }) => `/${name}`));
+  const urls = listOf([requestUrl, ...(otherUrls?.urls ?? []).map(({ url }) => url)]);
+  return (
+    <div className="manifest">
+      <b>{t("manifest.may")}</b>
+      <ul>
+        {manifest.scopes.map((scope) => (
+          <li key={scope}>{ALLOWED.get(scope)}</li>
+        ))}
+      </ul>
+      {events && <p>{t("manifest.events", { list: events })}</p>}
+      {names && <p>{t("manifest.commands", { list: names })}</p>}
+      {urls && <p>{t("manifest.urls", { list: urls })}</p>}
+      <Status text={listOf(lacking) && t("manifest.lacking", { list: listOf(lacking) })} />
+      <HiddenCommands commands={commands.commands} />
+    </div>
+  );
+}
+
+export function HiddenCommands({ commands }: { readonly commands: readonly BotCommand[] }) {
+  const list = hiddenCommands(commands).join(", ");
+  return <Status text={list && t("bot.hidden", { list })} />;
+}

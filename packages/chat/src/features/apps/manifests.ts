@@ -1,0 +1,56 @@
+// What a bot keeps of its app's manifest: its subscriptions, and its further addresses.
+import { AppManifest, type AppUrls, LIMITS } from "@parley/protocol";
+import { hexOf } from "../../bytes.ts";
+import { ensure } from "../../checks.ts";
+import { SCOPE_NAMES } from "../../grants.ts";
+import { sha256Of } from "../../sha256.ts";
+import type { Rows } from "../../state/context.ts";
+import { checkLine, type Line } from "../../text.ts";
+import { BOTS } from "../identity/index.ts";
+
+const EVENTS_MAX = 100;
+const REQUEST_URL: Line = { what: "The request URL", bytesMax: LIMITS.requestUrlBytesMax };
+export const COMMAND_NAME = /^[a-z\d_-]{1,32}$/;
+
+export function manifestOf({ db }: Rows, botId: number): AppManifest | undefined {
+  const stored = db.get(BOTS.byKey, botId)?.manifest;
+  return stored ? AppManifest.decode(stored) : undefined;
+}
+
+/** Never empty, since a column could not tell that from none. */
+export function storedManifest(manifest: AppManifest): Uint8Array {
+  const encoded = AppManifest.encode(manifest).finish();
+  // `joins_to_post`, spelled out as false.
+  return encoded.length > 0 ? encoded : Uint8Array.of(32, 0);
+}
+
+export function checkManifest({ events, scopes, escapedCommands }: AppManifest): void {
+  const areEvents = events.length <= EVENTS_MAX && events.every((it) => /^[a-z_.]{1,64}$/.test(it));
+  ensure(areEvents, "The manifest's events have names such as app_mention.");
+  const areScopes = scopes.length <= SCOPE_NAMES.size && scopes.every((it) => SCOPE_NAMES.has(it));
+  ensure(areScopes, "A scope is unknown, or named twice.");
+  const areFew = escapedCommands.length <= LIMITS.botCommandsMax;
+  ensure(areFew && escapedCommands.every((it) => COMMAND_NAME.test(it)), "A command is malformed.");
+}
+
+export function checkUrl(url: string): void {
+  checkLine(REQUEST_URL, url, 0);
+  ensure(url === "" || /^https?:\/\/\S+$/i.test(url), "A request URL begins with http.");
+}
+
+export function checkOtherUrls({ urls }: AppUrls, requestUrl = ""): void {
+  ensure(requestUrl !== "", "An app's other URLs come with its request URL.");
+  ensure(urls.length <= LIMITS.botCommandsMax + 2, "The app has too many URLs.");
+  for (const { use, url } of urls) {
+    const isCommand = use.startsWith("/") && COMMAND_NAME.test(use.slice(1));
+    const isKnown = isCommand || use === "interactions" || use === "options";
+    ensure(isKnown && url !== "", "A URL is for interactions, options or a command.");
+    checkUrl(url);
+  }
+}
+
+/** It travels in the clear, so it must not give the signing secret away. */
+export function verificationTokenOf(signingSecret: string): string {
+  const text = new TextEncoder().encode(`verification token ${signingSecret}`);
+  return hexOf(sha256Of(text)).slice(0, 24);
+}

@@ -1,0 +1,170 @@
+// Reads an app's manifest, in JSON or YAML, and says what Parley makes of it. It also runs in
+// browsers.
+import {
+  type AppManifest,
+  type AppUrl,
+  type BotCommand,
+  BotScope,
+  LIMITS,
+  ParleyError,
+} from "@parley/protocol";
+import { cutToBytes } from "@parley/protocol/cards";
+import { parse } from "yaml";
+import { EVENTS } from "./events.ts";
+import { type Fields, fieldsOf, isAbsent, isFields, isTrue, listOf, textOf } from "./values.ts";
+
+const {
+  BOT_SCOPE_WRITE: WRITE,
+  BOT_SCOPE_READ: READ,
+  BOT_SCOPE_REACT: REACT,
+  BOT_SCOPE_FILES: FILES,
+  BOT_SCOPE_PEOPLE: PEOPLE,
+  BOT_SCOPE_JOIN: JOIN,
+  BOT_SCOPE_EMAIL: EMAIL,
+} = BotScope;
+
+/** Slack's scopes, and those of Parley's that their methods need. */
+const SCOPES: readonly (readonly [names: string, needed: readonly BotScope[]])[] = [
+  ["commands app_mentions:read team:read emoji:read", []],
+  ["chat:write chat:write.customize im:write mpim:write", [WRITE]],
+  ["chat:write.public channels:join", [JOIN]],
+  ["channels:history groups:history im:history mpim:history reactions:read files:read", [READ]],
+  ["channels:read", [PEOPLE, JOIN]],
+  ["groups:read im:read mpim:read users:read users.profile:read usergroups:read", [PEOPLE]],
+  ["users:read.email", [PEOPLE, EMAIL]],
+  ["reactions:write", [REACT]],
+  ["files:write", [FILES]],
+];
+const FEATURES = ["bot_user", "slash_commands"];
+
+export interface AppPlan {
+  /** What UpdateBot takes, except for the bot and the signing secret. */
+  readonly change: {
+    readonly displayName: string | undefined;
+    readonly commands: { readonly commands: BotCommand[] };
+    readonly manifest: AppManifest;
+    /** Empty if it connects by a socket, or gets nothing. */
+    readonly requestUrl: string;
+    readonly otherUrls: { readonly urls: AppUrl[] } | undefined;
+  };
+  /** What it asks for and Parley lacks, by the manifest's own names. */
+  readonly lacking: readonly string[];
+}
+
+/** Throws INVALID_ARGUMENT with a sentence that names the cause. */
+export function readManifest(text: string): AppPlan {
+  const root = documentIn(text);
+  const [features, settings] = [fieldsOf(root.features), fieldsOf(root.settings)];
+  const subscriptions = fieldsOf(settings.event_subscriptions);
+  const { bot: botScopes, user: userScopes } = fieldsOf(fieldsOf(root.oauth_config).scopes);
+  const [asked, events] = [namesIn(botScopes), namesIn(subscriptions.bot_events)];
+  const neededFor = (scope: string) => SCOPES.find(([all]) => all.split(" ").includes(scope))?.[1];
+  const isServed = (event: string) => Object.hasOwn(EVENTS, event);
+  const commands = commandsOf(features.slash_commands);
+  const [first, ...urls] = isTrue(settings.socket_mode_enabled) ? [] : urlsOf(settings, commands);
+  const name = lineOf(
+    fieldsOf(features.bot_user).display_name ?? fieldsOf(root.display_information).name,
+  );
+  const manifest = {
+    events: events.filter(isServed),
+    // Every app answers, and a token without scopes would get the default ones.
+    scopes: [...new Set([WRITE, ...asked.flatMap((it) => neededFor(it) ?? [])])].sort(
+      (x, y) => x - y,
+    ),
+    escapedCommands: commands.filter(({ escapes }) => escapes).map((it) => it.name),
+    joinsToPost: asked.includes("chat:write.public"),
+  };
+  return {
+    change: {
+      displayName: cutToBytes(name, LIMITS.displayNameBytesMax) || undefined,
+      commands: { commands: commands.map(({ name, about }) => ({ name, about })) },
+      manifest,
+      requestUrl: first?.url ?? "",
+      otherUrls: first && { urls: urls },
+    },
+    lacking: [
+      ...asked.filter((scope) => neededFor(scope) === undefined),
+      ...events.filter((event) => !isServed(event)),
+      ...(namesIn(userScopes).length > 0 ? ["scopes.user"] : []),
+      ...(namesIn(subscriptions.user_events).length > 0 ? ["user_events"] : []),
+      ...Object.keys(features).filter((key) => !FEATURES.includes(key) && isUsed(features[key])),
+      ...["functions", "workflows"].filter((key) => isUsed(root[key])),
+      ...(isTrue(settings.token_rotation_enabled) ? ["token_rotation_enabled"] : []),
+    ].map((one) => cutToBytes(lineOf(one), 64)),
+  };
+}
+
+function refusal(sentence: string): ParleyError {
+  return new ParleyError("INVALID_ARGUMENT", sentence);
+}
+
+function documentIn(text: string): Fields {
+  const { manifestBytesMax: max } = LIMITS;
+  if (text.length > max) throw refusal(`A manifest can be at most ${max / 1_024} KiB.`);
+  const value = fieldsOf(valueIn(text.trim()));
+  // Slack's API exports it inside an answer.
+  const root = isFields(value.manifest) ? value.manifest : value;
+  if (isFields(root.display_information)) return root;
+  throw refusal("This is not a Slack app's manifest: it has no display_information.");
+}
+
+function valueIn(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    try {
+      return parse(text, { logLevel: "error", uniqueKeys: false, merge: true });
+    } catch (cause) {
+      const [why = ""] = String((cause as Error).message).split("\n");
+      throw refusal(`The manifest is neither JSON nor YAML: ${why.replace(/:$/, "")}.`);
+    }
+  }
+}
+
+function lineOf(given: unknown): string {
+  return textOf(given).replace(/\s+/g, " ").trim();
+}
+
+function namesIn(list: unknown): string[] {
+  return [...new Set([list].flat().map(lineOf))].filter((name) => name !== "");
+}
+
+function isUsed(value: unknown): boolean {
+  return typeof value === "object" && value !== null && Object.keys(value).length > 0;
+}
+
+function commandsOf(given: unknown) {
+  const commands = listOf(given).map(({ command, description, usage_hint, url, should_escape }) => {
+    const name = lineOf(command).replace(/^\//, "").toLowerCase();
+    if (!/^[a-z\d_-]{1,32}$/.test(name)) {
+      throw refusal(`The command /${name.slice(0, 40)} must have 1–32 letters, digits, - and _.`);
+    }
+    const about = [description, usage_hint].map(lineOf).filter(Boolean).join(": ");
+    return {
+      name,
+      about: cutToBytes(about, LIMITS.botCommandAboutBytesMax),
+      url,
+      escapes: isTrue(should_escape),
+    };
+  });
+  const { botCommandsMax: max } = LIMITS;
+  if (commands.length > max) throw refusal(`A bot can have ${max} commands.`);
+  return commands;
+}
+
+/** The first becomes the request URL. It is that of the events, whose `use` is empty, if any is. */
+function urlsOf(settings: Fields, commands: readonly { name: string; url: unknown }[]): AppUrl[] {
+  const interactivity = fieldsOf(settings.interactivity);
+  const given: (readonly [use: string, field: string, url: unknown])[] = [
+    ["", "event_subscriptions.request_url", fieldsOf(settings.event_subscriptions).request_url],
+    ["interactions", "interactivity.request_url", interactivity.request_url],
+    ["options", "interactivity.message_menu_options_url", interactivity.message_menu_options_url],
+    ...commands.map(({ name, url }) => [`/${name}`, `url of /${name}`, url] as const),
+  ];
+  return given.flatMap(([use, field, value]) => {
+    if (isAbsent(value)) return [];
+    const url = lineOf(value);
+    if (/^https?:\/\/[^\s<>{}]+$/i.test(url)) return { use, url };
+    throw refusal(`The manifest's ${field} is no address. Replace it with where the app runs.`);
+  });
+}
