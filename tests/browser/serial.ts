@@ -5,4 +5,5 @@ describe("one by one", { concurrent: true }, async () => {
   await import("./serial/chaos-panel.ts");
   await import("./serial/web-app.ts");
   await import("./serial/cluster-view.ts");
+  await import("./serial/app-views.ts");
 });

@@ -4,6 +4,7 @@
 
 import { sha256Of } from "@parley/chat";
 import {
+  AppManifest,
   Card,
   CardButton,
   CardPart,
@@ -16,6 +17,7 @@ import {
   PushSubscription,
   type Reason,
   type RequestOf,
+  ViewContent,
 } from "@parley/protocol";
 import { beforeAll, expect, test } from "vitest";
 import { makeRequestId } from "../../packages/chat/src/request-id.ts";
@@ -267,6 +269,40 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     });
     await asRoot("delete", { roomId, seqs: [1] });
     await root("sendScheduled", { id });
+  },
+  async "an app shows views, and is away"() {
+    const { world, asRoot, root, by, tries } = await smallWorld();
+    const botId = (await asRoot("createBot", { name: "robot" })).account?.id ?? 0;
+    await asRoot("createBotToken", { botId, kind: 1, secret: SECRET });
+    const shortcuts = [{ id: "go", name: "Go", about: "", ofMessages: false }];
+    await asRoot("updateBot", { botId, manifest: messageOf(AppManifest, { shortcuts }) });
+    const [asBot, bot] = [by({ token: `xoxb-${SECRET}` }), tries({ token: `xoxb-${SECRET}` })];
+    const shortcut = { use: 2 as const, botId, shortcutId: "go" };
+    await root("useApp", shortcut);
+    let trigger = "";
+    const { bots } = world.service;
+    bots.link(bots.answering(botId), 1, {
+      interaction: async (interaction) => {
+        ({ trigger } = interaction);
+        return { staysOpen: true };
+      },
+      ...{ event: async () => {}, probe: async () => {}, end() {} },
+    });
+    await asRoot("useApp", shortcut);
+    const content = messageOf(ViewContent, { submit: "Send" });
+    const viewId = (await asBot("showView", { step: 1, trigger, content })).place?.id ?? 0;
+    await bot("showView", { step: 1, trigger });
+    await bot("showView", { step: 3, viewId, version: 1 });
+    await bot("showView", { step: 3, viewId: UNKNOWN });
+    await bot("showView", { step: 4, accountId: UNKNOWN });
+    await root("useApp", { use: 5, viewId: UNKNOWN });
+    await root("useApp", { use: 3, viewId });
+    for (let top = viewId, count = 0; count < LIMITS.modalsMax; count += 1) {
+      await asRoot("useApp", { use: 5, viewId: top });
+      const push = { step: 2 as const, trigger, content };
+      if (count === LIMITS.modalsMax - 1) await bot("showView", push);
+      else top = (await asBot("showView", push)).place?.id ?? 0;
+    }
   },
   async "a bot is kept out, muted or blocked, or has all the tokens it may"() {
     const { world, roomId, asRoot, asAnn, root, by, tries } = await smallWorld();

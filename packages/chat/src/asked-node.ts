@@ -3,6 +3,7 @@
 import type {
   Account,
   AppFailure,
+  AppReply,
   Command,
   Consistency,
   Dependency,
@@ -73,8 +74,8 @@ export interface AskedNode {
 
 /** What passes between people and apps without being stored. */
 export interface Apps {
-  /** Resolves with whether the bot's app has acknowledged it, at whichever node that is. */
-  call(interaction: Interaction): Promise<boolean>;
+  /** Resolves with nothing unless the bot's app has acknowledged it, at whichever node that is. */
+  call(interaction: Interaction): Promise<AppReply | undefined>;
   /** Sends it to its reader's sessions on all nodes. */
   show(ephemeral: Ephemeral): void;
   /** As far as this node has heard, newest first. */

@@ -50,6 +50,7 @@ const NEEDED: Readonly<Partial<Record<OperationName, BotScope>>> = {
   postEphemeral: WRITE,
   schedulePost: WRITE,
   removeLater: WRITE,
+  showView: WRITE,
   edit: WRITE,
   delete: WRITE,
   openDirect: WRITE,

@@ -53,7 +53,7 @@ const laterId = fc.oneof({ weight: 6, arbitrary: fc.integer({ min: 31, max: 33 }
 
 /** Mostly what the prologue has made last: a bot, its token and a message with a link. */
 const MANIFESTS = [[], ["app_mention", "channel_created", "member_left_channel", "team_join"]].map(
-  (events) => messageOf(AppManifest, { events }),
+  (events) => messageOf(AppManifest, { events, hasHome: true }),
 );
 const eventNumber = fc.integer({ min: 3_400, max: 4_000 });
 const botId = fc.oneof({ weight: 6, arbitrary: fc.integer({ min: 34, max: 40 }) }, someId);
@@ -433,6 +433,13 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     ...{ dueAtMs, roomId, body: text("beep"), card, threadRootSeq, source: text("", "{}") },
     ...{ mentionIds: fc.array(accountId, { maxLength: 2 }), mentionsRoom: fc.boolean() },
   }),
+  op1("showView", {
+    ...{ step: fc.constantFrom(0, 1, 1, 2, 3, 4), accountId, viewId: laterId, version: fc.nat(1) },
+    triggerRevision: fc.constantFrom(0, 1_000_000),
+    ...{ externalId: text("", "a"), viewExternalId: text("", "a"), source: text("{}") },
+    content: fc.constant(new Uint8Array()),
+  }),
+  op1("closeView", { viewId: laterId, all: fc.boolean() }),
   op1("updatePost", { roomId, seq, body: text("boop"), card, source: text("", "{}") }),
   op1("setLinkPreviews", { enabled: fc.boolean(), requestId: fc.constant("") }),
   op1("removeLinkPreviews", { roomId, seq, requestId: fc.constant("") }),

@@ -83,6 +83,7 @@ class Subscriber {
   /** Whom the account has blocked. */
   blocked: readonly number[] = [];
   saved: readonly number[] = [];
+  modalCount = 0;
   team: unknown;
   later: unknown;
   notifications: unknown;
@@ -190,6 +191,9 @@ class Subscriber {
         return;
       case "blocked":
         this.blocked = it.value.accountIds;
+        return;
+      case "views":
+        this.modalCount = it.value.modalCount;
         return;
       case "later":
         this.later = it.value;

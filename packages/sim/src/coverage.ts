@@ -206,6 +206,7 @@ export const COVERAGE = [
   "app-events",
   "app-events-repeated",
   "app-events-ignored",
+  "modals-closed",
   "later-sent",
   "later-edited",
   "later-by-bots",

@@ -6,7 +6,7 @@ import { type Draft, partWith, urlOf } from "./draft.ts";
 import { spansOfMrkdwn } from "./mrkdwn.ts";
 import { type Fields, fieldsOf, isFields, textOf } from "./values.ts";
 
-const STYLES = new Map<unknown, CardButtonStyle>([
+export const STYLES = new Map<unknown, CardButtonStyle>([
   ["primary", CardButtonStyle.CARD_BUTTON_STYLE_PRIMARY],
   ["danger", CardButtonStyle.CARD_BUTTON_STYLE_DANGER],
 ]);
@@ -33,7 +33,6 @@ function buttonOf(draft: Draft, element: Fields, place: Fields, at: number): Car
   const url = urlOf(element.url);
   const groups = draft.list(element.option_groups).map(({ options }) => options);
   const choices = [element.options, ...groups].flatMap((options) => draft.list(options));
-  const { title, text } = fieldsOf(element.confirm);
   const value = draft.text(element.value);
   const isPressed = type === "button" && url === "";
   return {
@@ -41,10 +40,7 @@ function buttonOf(draft: Draft, element: Fields, place: Fields, at: number): Car
     url,
     action: isPressed ? actionOf({ value, text: asWritten(element.text) }) : "",
     style: STYLES.get(element.style) ?? CardButtonStyle.CARD_BUTTON_STYLE_UNSPECIFIED,
-    confirm: [title, text]
-      .map((one) => wordsOf(draft, one))
-      .join("\n")
-      .trim(),
+    confirm: questionOf(draft, element),
     choices: choices.map((option) => {
       const [words, value] = [wordsOf(draft, option.text), draft.text(option.value)];
       const chosen = isLegacy
@@ -53,6 +49,12 @@ function buttonOf(draft: Draft, element: Fields, place: Fields, at: number): Car
       return { label: words, action: MENUS.includes(type) ? actionOf(chosen) : "" };
     }),
   };
+}
+
+/** What to ask before an element counts. Its first line is the title. */
+export function questionOf(draft: Draft, element: Fields): string {
+  const { title, text } = fieldsOf(element.confirm);
+  return `${wordsOf(draft, title)}\n${wordsOf(draft, text)}`.trim();
 }
 
 /** Apps compare it with what they sent. */

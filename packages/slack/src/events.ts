@@ -15,5 +15,7 @@ export const EVENTS: Readonly<Record<string, string>> = {
   channel_archive: "A public room is archived.",
   channel_unarchive: "A public room is brought back from the archive.",
   channel_deleted: "A public room is deleted.",
+  app_home_opened:
+    "Somebody opens its Home. Like a command, it is not kept for an app that is away.",
   team_join: "A person gets an account.",
 };

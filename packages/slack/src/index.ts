@@ -8,6 +8,8 @@ export { Draft, type Names, NO_NAMES, partOf, span, urlOf } from "./draft.ts";
 export { emojiNamed, nameOfEmoji, withEmojiNames } from "./emoji.ts";
 export { escaped, mrkdwnWith } from "./export/mrkdwn.ts";
 export { fitted } from "./fit.ts";
+export { optionsIn, type SlackIds, stateOf } from "./inputs.ts";
 export { partsOfMrkdwn, spansOfMrkdwn } from "./mrkdwn.ts";
 export { partsOfMarkdown } from "./rich-text.ts";
 export { keyOfTs, msOfTs } from "./ts.ts";
+export { cleanView, contentOfView, elementsOf } from "./views.ts";

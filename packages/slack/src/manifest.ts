@@ -35,7 +35,8 @@ const SCOPES: readonly (readonly [names: string, needed: readonly BotScope[]])[]
   ["reactions:write", [REACT]],
   ["files:write", [FILES]],
 ];
-const FEATURES = ["bot_user", "slash_commands"];
+const SHORTCUT_BYTES_MAX = 255;
+const FEATURES = ["bot_user", "slash_commands", "app_home", "shortcuts"];
 
 export interface AppPlan {
   /** What UpdateBot takes, except for the bot and the signing secret. */
@@ -73,6 +74,13 @@ export function readManifest(text: string): AppPlan {
     ),
     escapedCommands: commands.filter(({ escapes }) => escapes).map((it) => it.name),
     joinsToPost: asked.includes("chat:write.public"),
+    hasHome: isTrue(fieldsOf(features.app_home).home_tab_enabled),
+    shortcuts: listOf(features.shortcuts).map(({ callback_id, name, description, type }) => ({
+      id: lineOf(callback_id),
+      name: cutToBytes(lineOf(name), SHORTCUT_BYTES_MAX),
+      about: cutToBytes(lineOf(description), SHORTCUT_BYTES_MAX),
+      ofMessages: type === "message",
+    })),
   };
   return {
     change: {

@@ -2,6 +2,7 @@
 import { SINCE_0_3_0, typedCommand } from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import type { BotCommand, Ephemeral } from "@parley/protocol";
+import { linkLine } from "../connect/links.ts";
 import { authorText, contentText } from "../text/messages.ts";
 import type { ChatParts } from "./parts.ts";
 
@@ -30,4 +31,11 @@ export function showEphemeral(
   const where = one.roomId === parts.open.id ? "" : pc.dim(`[${parts.book.title(one.roomId)}] `);
   const author = `${authorText(one.botId, one.bot)} ${pc.dim("(only you see this)")}`;
   parts.out.print(`${where}${author}: ${contentText(one)}`);
+}
+
+/** The page shows every modal that is open for the account. */
+export function pointToPage({ client, tls, out }: Pick<ChatParts, "client" | "tls" | "out">): void {
+  out.note(
+    `an app has opened a form for you; fill it in at${linkLine(client, "/", !!tls).slice(1)}`,
+  );
 }

@@ -11,6 +11,7 @@ import { type Event, type Message, RoomRole } from "@parley/protocol";
 import { clockTime, printable } from "../text/format.ts";
 import { messageLine } from "../text/messages.ts";
 import { mutedText } from "../text/people.ts";
+import { pointToPage } from "./bots.ts";
 import { changeLines } from "./changes.ts";
 import type { DueItems } from "./due.ts";
 import type { ChatParts } from "./parts.ts";
@@ -24,7 +25,7 @@ const FOR_ME = pc.yellow("  @you");
 type Said = Extract<Occasion, { kind: "message" }>;
 
 interface Parts
-  extends Pick<ChatParts, "client" | "book" | "open" | "out" | "bell" | "ownId" | "named"> {
+  extends Pick<ChatParts, "client" | "tls" | "book" | "open" | "out" | "bell" | "ownId" | "named"> {
   readonly screen: Pick<ChatScreen, "ring">;
   readonly people: TerminalPeople;
   readonly names: Pick<TabNames, "see" | "people">;
@@ -42,6 +43,7 @@ export class Incoming {
   #blocked = { accountIds: new Set<number>(), revision: 0 };
   /** The revision of the latest thread reply. */
   #repliedAt = 0;
+  #modalCount = 0;
   /** The latest reply that was not shown. The next event may say that we now follow its thread. */
   #skipped: Said | undefined;
 
@@ -103,6 +105,10 @@ export class Incoming {
       }
       case "blocked":
         this.#setBlocked(event.value.accountIds, revision);
+        return;
+      case "views":
+        if (event.value.modalCount > this.#modalCount) pointToPage(this.#parts);
+        this.#modalCount = event.value.modalCount;
         return;
       case "later":
         if (event.value.dueCount > 0) void this.#parts.due.show();

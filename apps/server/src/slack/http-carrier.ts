@@ -9,7 +9,8 @@ import { HttpClient, isTimeout } from "@parley/platform/outgoing";
 import { LIMITS } from "@parley/protocol";
 import type { Fields } from "@parley/slack/values";
 import { answerOf } from "./arguments.ts";
-import type { Carrier, Kind } from "./receiver.ts";
+import type { Kind } from "./interactions.ts";
+import type { Carrier } from "./receiver.ts";
 
 const JSON_TYPE = "application/json";
 const FORM = "application/x-www-form-urlencoded";

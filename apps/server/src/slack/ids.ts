@@ -3,8 +3,8 @@ import type { AccessCache } from "@parley/chat";
 import type { Stamp } from "@parley/chat/apps";
 import { RoomVisibility } from "@parley/protocol";
 
-/** Users, bots, apps, channels, direct rooms, files, teams, groups and scheduled messages. */
-type Letter = "U" | "B" | "A" | "C" | "D" | "F" | "T" | "S" | "Q";
+/** Users, bots, apps, channels, direct rooms, files, teams, groups, scheduled messages, views. */
+type Letter = "U" | "B" | "A" | "C" | "D" | "F" | "T" | "S" | "Q" | "V";
 
 const ID_DIGITS = 7;
 const TS_IDS = 1_000_000;

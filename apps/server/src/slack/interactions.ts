@@ -1,6 +1,6 @@
 // What an app is sent for a command or a click, and what becomes of its acknowledgement.
 import { postAt, roomsInText } from "@parley/chat/apps";
-import type { Interaction, MenuState } from "@parley/protocol";
+import type { AppReply, Interaction, MenuState } from "@parley/protocol";
 import { escaped, slackActionOf } from "@parley/slack";
 import { type Fields, textOf } from "@parley/slack/values";
 import { type Bot, channelOf, findRoom, manifestOf } from "./call.ts";
@@ -10,11 +10,13 @@ import { messageOf } from "./objects.ts";
 import { type Asked, respond } from "./responses.ts";
 import { urlWith } from "./tickets.ts";
 
+export type Kind = "events_api" | "slash_commands" | "interactive";
+
 export interface Delivery {
-  readonly kind: "slash_commands" | "interactive";
+  readonly kind: Kind;
   readonly payload: Fields;
   /** Takes what the app has said in its acknowledgement. */
-  take?(bot: Bot, answer: Fields): Promise<void>;
+  take?(bot: Bot, answer: Fields): Promise<Partial<AppReply> | undefined>;
 }
 
 /** `bot` must be one that only answers, so that the address outlives the app's token. */
@@ -55,7 +57,8 @@ async function clickOf(bot: Bot, interaction: Interaction): Promise<Delivery> {
     const legacy = { callback_id, action_ts, message_ts, original_message: message };
     const take = async (later: Bot, args: Fields) => {
       // Many web frameworks say that with the status 200.
-      if (!/^ok$/i.test(textOf(args.text))) await respond({ ...later, args }, interaction, true);
+      if (/^ok$/i.test(textOf(args.text))) return undefined;
+      return await respond({ ...later, args }, interaction, true);
     };
     return {
       kind: "interactive",
@@ -90,14 +93,14 @@ export function actionTsOf({ bots }: Bot): string {
 }
 
 /** Who did it, and for which app. */
-export function originOf({ bots }: Bot, { botId, accountId, requestId }: Interaction) {
+export function originOf({ bots }: Bot, { botId, accountId, requestId, trigger }: Interaction) {
   const name = bots.accessCache.account(accountId)?.username ?? "";
   return {
     user: { id: idOf("U", accountId), username: name, name, team_id: TEAM_ID },
     team: { id: TEAM_ID, domain: TEAM_DOMAIN },
     is_enterprise_install: false,
     api_app_id: idOf("A", botId),
-    trigger_id: requestId,
+    trigger_id: trigger || requestId,
   };
 }
 

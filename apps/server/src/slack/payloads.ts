@@ -12,23 +12,28 @@ import { usersOf } from "./people.ts";
 
 /** One, except for a mention from before 0.4.0, which is two. */
 export async function payloadsOfEvent(bot: Bot, happening: AppEvent): Promise<Fields[]> {
-  const { accountId } = bot.caller.identity;
-  const authorization = { team_id: TEAM_ID, user_id: idOf("U", accountId), is_bot: true };
   const { number, revision, part } = happening;
   // After a restore the numbers repeat, but revisions don't. Older events keep the ids they had.
   const isRestored = revision >= firstRestoredRevision(bot.bots.accessCache);
   const serial = number.toString(36) + (isRestored ? `r${revision.toString(36)}` : "");
   const all = await eventsOf(bot, happening);
   const events = part === 0 ? all : all.slice(part - 1, part);
-  return events.map((event, at) => ({
+  return events.map((event, at) => callbackOf(bot, `${serial}${at}`, happening.atMs, event));
+}
+
+/** `serial` is unique among the app's events. */
+export function callbackOf({ caller }: Bot, serial: string, atMs: number, event: Fields): Fields {
+  const { accountId } = caller.identity;
+  const authorization = { team_id: TEAM_ID, user_id: idOf("U", accountId), is_bot: true };
+  return {
     type: "event_callback",
     team_id: TEAM_ID,
     api_app_id: idOf("A", accountId),
-    event_id: `Ev${idOf("A", accountId)}${serial.toUpperCase()}${at}`,
-    event_time: secondsOf(happening.atMs),
+    event_id: `Ev${idOf("A", accountId)}${serial.toUpperCase()}`,
+    event_time: secondsOf(atMs),
     authorizations: [{ ...authorization, enterprise_id: null, is_enterprise_install: false }],
     event,
-  }));
+  };
 }
 
 async function eventsOf(bot: Bot, happening: AppEvent): Promise<Fields[]> {

@@ -3,11 +3,11 @@ import type { Identity } from "@parley/chat";
 import type { AppReceiver, BotGateway } from "@parley/chat/service";
 import { LIMITS, type ParleyError } from "@parley/protocol";
 import type { Fields } from "@parley/slack/values";
+import { deliveryOfUse } from "./app-uses.ts";
 import type { Bot } from "./call.ts";
-import { deliveryOf } from "./interactions.ts";
+import { slackErrorOf } from "./errors.ts";
+import { deliveryOf, type Kind } from "./interactions.ts";
 import { payloadsOfEvent } from "./payloads.ts";
-
-export type Kind = "events_api" | "slash_commands" | "interactive";
 
 export interface Carrier {
   /** Resolves with what the app has said in its acknowledgement. */
@@ -39,11 +39,20 @@ export function receiverOf(
       }
     },
     async interaction(interaction, signal) {
-      const { kind, payload, take } = await deliveryOf(bot(), interaction);
+      const { use } = interaction;
+      const delivery = use
+        ? deliveryOfUse(bot(), interaction, use)
+        : deliveryOf(bot(), interaction);
+      const { kind, payload, take } = await delivery;
       const answer = await to.carry(kind, payload, 0, signal);
-      await take?.(bot(), answer);
+      return (await take?.(bot(), answer).catch(refusedAnswer)) ?? {};
     },
     probe: (signal) => to.probe(signal),
     end: (error) => to.end(error),
   };
+}
+
+/** Admins read this, and the refusal's sentence may name what they must not see. */
+function refusedAnswer(cause: unknown): never {
+  throw new Error(`its answer was refused with ${slackErrorOf(cause).word}`);
 }

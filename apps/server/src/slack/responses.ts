@@ -20,7 +20,11 @@ function replacesOriginal({ args }: Call, { seq, ephemeralId }: Asked): boolean 
 }
 
 /** Unless it says otherwise, only the person who asked sees a new answer. */
-export async function respond(call: Call, asked: Asked, isAcknowledgement = false): Promise<void> {
+export async function respond(
+  call: Call,
+  asked: Asked,
+  isAcknowledgement = false,
+): Promise<undefined> {
   const { bots, caller, args } = call;
   const { roomId, accountId, threadRootSeq, seq } = asked;
   // After a command, the original is the first answer to it.

@@ -8,8 +8,9 @@ import { type Fields, isFields, textOf } from "@parley/slack/values";
 import type { WebSocket } from "ws";
 import { objectIn } from "./arguments.ts";
 import { idOf } from "./ids.ts";
+import type { Kind } from "./interactions.ts";
 import { method } from "./methods/declare.ts";
-import { type Carrier, type Kind, receiverOf } from "./receiver.ts";
+import { type Carrier, receiverOf } from "./receiver.ts";
 import { redeem, urlWith } from "./tickets.ts";
 
 /** Go's client gives up after 30 s without one. */

@@ -7,6 +7,7 @@ export { sidebar } from "../core/sidebar/feature.ts";
 export { administration } from "./administration/feature.ts";
 export { team } from "./administration/team/feature.ts";
 export { bots } from "./apps/bots/feature.ts";
+export { appViews } from "./apps/views/feature.ts";
 export { cluster } from "./cluster/feature.tsx";
 export { files } from "./files/feature.ts";
 export { account } from "./identity/account/feature.ts";

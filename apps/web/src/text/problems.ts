@@ -119,6 +119,8 @@ export const PROBLEMS: Readonly<
   NOT_SENT: "notSent",
   ACTION_NOT_FOUND: "actionGone",
   APP_UNAVAILABLE: "appAway",
+  VIEW_NOT_FOUND: "actionGone",
+  BAD_TRIGGER: "actionGone",
   VERSION_CONFLICT: "edited",
   SESSION_NOT_FOUND: "sessionGone",
   USERNAME_TAKEN: { other: "usernameTaken", look_alikes: "usernameLikeAnother" },

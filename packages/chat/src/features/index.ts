@@ -7,6 +7,7 @@ import { RETENTION_FEATURE } from "./administration/retention.ts";
 import { type Sweeper, sweeperOf } from "./administration/sweeper.ts";
 import { TEAM_FEATURE } from "./administration/team.ts";
 import { APP_EVENTS_FEATURE } from "./apps/app-events.ts";
+import { APP_USES_FEATURE } from "./apps/app-uses.ts";
 import { BOT_CUSTODY_FEATURE } from "./apps/bot-custody.ts";
 import { BOT_TOKENS_FEATURE } from "./apps/bot-tokens.ts";
 import { BOTS_FEATURE } from "./apps/bots.ts";
@@ -14,6 +15,7 @@ import { INTERACTIONS_FEATURE } from "./apps/interactions.ts";
 import { PEOPLE_READS_FEATURE } from "./apps/people-reads.ts";
 import { POST_READS_FEATURE } from "./apps/post-reads.ts";
 import { POSTS_FEATURE } from "./apps/posts.ts";
+import { VIEWS_FEATURE } from "./apps/views.ts";
 import { EPOCHS_FEATURE } from "./cluster/epochs.ts";
 import { JOB_CURSORS_FEATURE } from "./cluster/job-cursors.ts";
 import { RECORDS_FEATURE } from "./cluster/records.ts";
@@ -150,6 +152,8 @@ const LISTED: readonly Feature[] = [
   GUESTS_FEATURE,
   RECORDS_FEATURE,
   PEOPLE_READS_FEATURE,
+  VIEWS_FEATURE,
+  APP_USES_FEATURE,
 ];
 
 export const SWEEPER: Sweeper = sweeperOf(LISTED);

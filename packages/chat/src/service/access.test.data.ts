@@ -127,7 +127,7 @@ export const IN_ROOMS = [
 // biome-ignore format: a table
 export const BY_SCOPE: Readonly<Record<string, readonly OperationName[]>> = {
   any:    ["leaveRoom", "listRooms", "getAccount", "listEmoji", "getEmoji"],
-  write:  ["send", "post", "updatePost", "postEphemeral", "schedulePost", "removeLater", "edit", "delete", "openDirect", "openGroup", "updateProfile", "setAvatar"],
+  write:  ["send", "post", "updatePost", "postEphemeral", "schedulePost", "removeLater", "showView", "edit", "delete", "openDirect", "openGroup", "updateProfile", "setAvatar"],
   read:   ["history", "thread", "search", "download", "listFiles", "findMessageAt", "listPins", "listRoomEvents", "markRead", "unread"],
   react:  ["react"],
   files:  ["upload", "beginUpload", "uploadPiece", "cancelUpload"],
@@ -215,6 +215,8 @@ export const ELSEWHERE = [
   elsewhere("listBots",           "denied   denied   ok       ok",      () => ({}), "list all bots"),
   elsewhere("getLinkPreviews",    "ok       ok       ok       ok",      () => ({})),
   elsewhere("setLinkPreviews",    "denied   denied   ok       ok",      () => ({ enabled: true })),
+  elsewhere("listApps",           "ok       ok       ok       ok",      () => ({})),
+  elsewhere("useApp",             "action   action   action   action",  ({ botId }) => ({ use: 1 as const, botId }), "open the Home of an app that has none"),
   elsewhere("listCommands",       "ok       ok       ok       ok",      ({ roomId }) => ({ roomId })),
   elsewhere("getAccount",         "nobody   ok       ok       ok",      ({ ninaId }) => ({ accountId: ninaId, username: "" })),
   elsewhere("getPeople",          "ok       ok       ok       ok",      ({ ninaId }) => ({ accountIds: [ninaId] })),
@@ -274,6 +276,7 @@ export const ELSEWHERE = [
   // Only bots may call these.
   elsewhere("post",               "denied   denied   denied   denied",  ({ roomId }) => ({ roomId, body: "hi", clientMessageId: "hi" })),
   elsewhere("schedulePost",       "denied   denied   denied   denied",  ({ roomId }) => ({ roomId, body: "hi", dueAtMs: 1 })),
+  elsewhere("showView",           "denied   denied   denied   denied",  () => ({ step: 4 as const, accountId: 2 })),
   elsewhere("updatePost",         "denied   denied   denied   denied",  ({ roomId }) => ({ roomId, seq: 2, body: "hi" })),
   elsewhere("postEphemeral",      "denied   denied   denied   denied",  ({ roomId }) => ({ roomId, accountId: 2, body: "hi" })),
   elsewhere("changePassword",     "ok       ok       ok       ok",      (_, me) => ({ password: `${me}-password`, newPassword: password })),

@@ -1,7 +1,7 @@
 // One app's connection to this node. It hands over the app's events in their order. One that a
 // running app ignores is retried on the side, while those of an app that is away wait for it. A
 // link that takes over repeats only those whose acknowledgement had not reached the log.
-import { type Interaction, LIMITS, type ParleyError } from "@parley/protocol";
+import { AppReply, type Interaction, LIMITS, messageOf, type ParleyError } from "@parley/protocol";
 import type { Actor } from "../actor.ts";
 import type { Dependencies } from "../asked-node.ts";
 import { type AppEvent, LAST_APP_EVENTS, waitingAppEvents } from "../features/apps/index.ts";
@@ -29,7 +29,7 @@ const BLOCKED = "With its strict order, later events wait; see `parley bot updat
 export interface AppReceiver {
   /** Resolves once the app has acknowledged it. `retries` counts this link's earlier tries. */
   event(event: AppEvent, retries: number, signal: AbortSignal): Promise<void>;
-  interaction(interaction: Interaction, signal: AbortSignal): Promise<void>;
+  interaction(interaction: Interaction, signal: AbortSignal): Promise<Partial<AppReply>>;
   /** Resolves once the app has shown that it is running. */
   probe(signal: AbortSignal): Promise<void>;
   /** The node has ended the link. */
@@ -100,11 +100,14 @@ export class AppLink {
     else this.#deliverSome(last).then(goOn, () => pause(goOn));
   }
 
-  /** Resolves with whether the app has acknowledged it in time. */
-  async call(interaction: Interaction): Promise<boolean> {
-    const problem = await this.#ask((signal) => this.#receiver.interaction(interaction, signal));
+  /** Resolves with nothing unless the app has acknowledged it in time. */
+  async call(interaction: Interaction): Promise<AppReply | undefined> {
+    let reply: Partial<AppReply> = {};
+    const problem = await this.#ask(async (signal) => {
+      reply = await this.#receiver.interaction(interaction, signal);
+    });
     this.#report(interaction.command === "" ? "interaction" : "command", problem, CHECK);
-    return problem === undefined;
+    return problem === undefined ? messageOf(AppReply, reply) : undefined;
   }
 
   /** With an error, the receiver is told. */

@@ -3,10 +3,13 @@
 // when a newer one's node falls silent. For a moment two may deliver, which only repeats events.
 import {
   type AppFailure,
+  AppReply,
   type AppSignal,
+  AppUse,
   type Ephemeral,
   type Interaction,
   LIMITS,
+  messageOf,
   ParleyError,
 } from "@parley/protocol";
 import type { Apps, Identity } from "../asked-node.ts";
@@ -32,6 +35,9 @@ const LINKS_PER_APP_MAX = 10;
 const CALLS_PER_ACCOUNT_MAX = 8;
 const REMEMBERED_CALLS_MAX = 4_096;
 
+/** Undefined if the app has not acknowledged it. */
+type Outcome = AppReply | undefined;
+
 interface Parts extends LinkParts {
   readonly replica: LinkParts["replica"] &
     Pick<Replica, "onApplied" | "tellApps" | "onApps" | "staleMs">;
@@ -55,9 +61,9 @@ export class AppLinks implements Apps, LinkOwner {
   readonly #heard = new Map<number, Heard>();
   readonly #callsUnderWay = new CountMap<number>();
   /** By the number that this node gave a call to a peer, what takes its outcome. */
-  readonly #relayed = new Map<number, (isAcknowledged: boolean) => void>();
+  readonly #relayed = new Map<number, (outcome: Outcome) => void>();
   /** By account and request id, so that a retry doesn't reach the app again. */
-  readonly #outcomes = new BoundedTable<string, Promise<boolean>>(REMEMBERED_CALLS_MAX);
+  readonly #outcomes = new BoundedTable<string, Promise<Outcome>>(REMEMBERED_CALLS_MAX);
   readonly #failures = new AppFailures();
   #nextCallId = 1;
   #timer: Timer | undefined;
@@ -105,7 +111,7 @@ export class AppLinks implements Apps, LinkOwner {
     return this.#newest(link.actor.accountId) === link;
   }
 
-  async call(interaction: Interaction): Promise<boolean> {
+  async call(interaction: Interaction): Promise<Outcome> {
     const { accountId, botId } = interaction;
     if (this.#callsUnderWay.get(accountId) === CALLS_PER_ACCOUNT_MAX) {
       throw new ParleyError("RATE_LIMITED", "too many commands are under way", {
@@ -151,24 +157,26 @@ export class AppLinks implements Apps, LinkOwner {
     return [...this.#links.of(botId)].sort((x, y) => x.since - y.since).at(-1);
   }
 
-  #callHere(interaction: Interaction): Promise<boolean> {
+  #callHere(interaction: Interaction): Promise<Outcome> {
     const key = `${interaction.accountId} ${interaction.requestId}`;
     const outcome =
       this.#outcomes.get(key) ?? this.#newestHere(interaction.botId)?.call(interaction);
-    if (outcome !== undefined) this.#outcomes.set(key, outcome);
-    return outcome ?? Promise.resolve(false);
+    // Options are large, and asking for them again does no harm.
+    const isRemembered = interaction.use?.use !== AppUse.APP_USE_OPTIONS;
+    if (outcome !== undefined && isRemembered) this.#outcomes.set(key, outcome);
+    return outcome ?? Promise.resolve(undefined);
   }
 
-  #relay(interaction: Interaction, peerId: number): Promise<boolean> {
+  #relay(interaction: Interaction, peerId: number): Promise<Outcome> {
     const { replica, clock } = this.#parts;
     const id = this.#nextCallId++;
     return new Promise((resolve) => {
-      const settle = (isAcknowledged: boolean) => {
+      const settle = (outcome: Outcome) => {
         timer.cancel();
         this.#relayed.delete(id);
-        resolve(isAcknowledged);
+        resolve(outcome);
       };
-      const timer = clock.after(LIMITS.appAnswerMsMax + RELAY_MS, () => settle(false));
+      const timer = clock.after(LIMITS.appAnswerMsMax + RELAY_MS, () => settle(undefined));
       this.#relayed.set(id, settle);
       replica.tellApps({ signal: { $case: "call", value: { id, interaction } } }, peerId);
     });
@@ -185,7 +193,8 @@ export class AppLinks implements Apps, LinkOwner {
     const { replica, clock } = this.#parts;
     if (signal?.$case === "ephemeral") this.#showHere(signal.value);
     else if (signal?.$case === "outcome") {
-      this.#relayed.get(signal.value.id)?.(signal.value.acknowledged);
+      const { id, acknowledged, reply = messageOf(AppReply, {}) } = signal.value;
+      this.#relayed.get(id)?.(acknowledged ? reply : undefined);
     } else if (signal?.$case === "failed") {
       const { botId, failure } = signal.value;
       if (failure !== undefined) this.#failures.note(botId, failure);
@@ -196,9 +205,10 @@ export class AppLinks implements Apps, LinkOwner {
       this.#look();
     } else if (signal?.value.interaction !== undefined) {
       const { id, interaction } = signal.value;
-      void this.#callHere(interaction).then((acknowledged) =>
-        replica.tellApps({ signal: { $case: "outcome", value: { id, acknowledged } } }, peerId),
-      );
+      void this.#callHere(interaction).then((reply) => {
+        const value = { id, acknowledged: reply !== undefined, reply };
+        replica.tellApps({ signal: { $case: "outcome", value } }, peerId);
+      });
     }
   }
 

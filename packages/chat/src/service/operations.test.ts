@@ -210,6 +210,9 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("bob", "click", { roomId, seq: 1, action: "go" });
   await say("bob", "post", { roomId, body: "beep", clientMessageId: "beep" });
   await say("bob", "schedulePost", { roomId, body: "beep" });
+  await say("bob", "listApps", {});
+  await say("bob", "useApp", { use: 1, botId });
+  await say("bob", "showView", { step: 4 });
   await say("bob", "updatePost", { roomId, seq: 1, body: "beep" });
   await say("bob", "postEphemeral", { roomId, body: "beep" });
   await say("ann", "revokeBotToken", { tokenId: made.token?.id ?? 0 });
@@ -388,6 +391,8 @@ test("the answers of the script are what they should be", async () => {
       "click ACTION_NOT_FOUND",
       "post PERMISSION_DENIED",
       "schedulePost PERMISSION_DENIED",
+      "useApp ACTION_NOT_FOUND",
+      "showView PERMISSION_DENIED",
       "updatePost PERMISSION_DENIED",
       "postEphemeral PERMISSION_DENIED",
     ].sort(),

@@ -9,7 +9,7 @@ export const EXEMPT: Readonly<Record<string, string>> = {
     getFileLink listFiles download listInvites listLater getLinkPreviews listMembers suggestPeople
     checkMentions getNotifications listPins getProfileDetails getPush getRetention previewRetention
     listLegalHolds listRoomEvents listRooms listSaved listSeen
-    search getSidebar listSessions beginSignOn
+    listApps search getSidebar listSessions beginSignOn
     testSignOn getTeam thread unread listUserGroups listUserGroupMembers`,
   "It changes only what the caller's own account shows or prefers.": `
     updateProfile markActivityRead setAvatar block setDigest setNotifications setRoomNotifications
@@ -18,8 +18,10 @@ export const EXEMPT: Readonly<Record<string, string>> = {
     addReminder rescheduleLater removeLater`,
   "It writes content under the rules of a send, or opens a conversation as `openDirect` does.": `
     edit delete react pin post updatePost postEphemeral runCommand click upload beginUpload
-    schedulePost uploadPiece cancelUpload scheduleMessage editScheduled sendScheduled removeLinkPreviews
-    openGroup`,
+    schedulePost uploadPiece cancelUpload scheduleMessage editScheduled sendScheduled
+    removeLinkPreviews openGroup`,
+  "It passes between an app and one person; see features/apps/views.test.ts.": `
+    showView useApp`,
   "It is a setting that lets nobody in, or only into public rooms.": `
     addEmoji removeEmoji setAccountFileQuota setFileQuota setLinkPreviews testMail muteMember
     setPinning setRoomRules saveUserGroup deleteUserGroup createPushKey`,

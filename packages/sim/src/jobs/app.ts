@@ -5,7 +5,7 @@ import { CACHED_BOTS } from "@parley/chat/identity";
 import type { AppLink, AppReceiver } from "@parley/chat/service";
 import { sleep } from "@parley/cluster";
 import type { ChatJobHost } from "@parley/node/jobs";
-import { BotTokenKind, ParleyError } from "@parley/protocol";
+import { BotTokenKind, messageOf, ParleyError, ViewContent, ViewStep } from "@parley/protocol";
 import type { AppEvents } from "../checkers/apps/app-events.ts";
 import type { Prng } from "../world/prng.ts";
 
@@ -14,6 +14,7 @@ const CONNECT_MS_MAX = 4_000;
 const ANSWERS = { quick: 85, slow: 8, unheard: 4, lost: 3 };
 /** It ignores the events whose revision this divides. */
 const IGNORED_EVERY = 7;
+const FORM = messageOf(ViewContent, { title: "A form", submit: "Send" });
 const AWAY_CHANCE = 0.2;
 
 export class App {
@@ -63,7 +64,7 @@ export class App {
     this.#links.push({ host, link: bots.link(identity, since, receiver) });
   }
 
-  #receiver({ clock }: ChatJobHost, since: number, isStrict: boolean): AppReceiver {
+  #receiver({ clock, bots }: ChatJobHost, since: number, isStrict: boolean): AppReceiver {
     const random = this.#random;
     return {
       event: async (event) => {
@@ -75,7 +76,16 @@ export class App {
         if (answer === "unheard" || answer === "lost") await new Promise(() => {});
         await sleep(clock, answer === "slow" ? random.between(500, 2_500) : random.between(1, 20));
       },
-      interaction: async () => {},
+      // It asks twice for a modal, as after a lost answer.
+      interaction: async ({ botId, command, trigger }) => {
+        const deadlineMs = clock.monotonicMs() + CONNECT_MS_MAX;
+        const caller = { identity: bots.answering(botId), remote: "app", deadlineMs };
+        const request = { step: ViewStep.VIEW_STEP_OPEN, trigger, content: FORM };
+        for (const _ of command === "" ? [] : [1, 2]) {
+          await bots.call("showView", request, caller).catch(ignoreRefusal);
+        }
+        return {};
+      },
       probe: async () => {
         if (!this.isCalm && random.chance(AWAY_CHANCE)) await new Promise(() => {});
       },

@@ -8,6 +8,7 @@ import type { Audience } from "../audience.ts";
 import { Expiry } from "../checkers/administration/retention.ts";
 import { Company } from "../checkers/administration/roles-and-audit.ts";
 import { APP_AT_LEAST_ONCE, AppEvents } from "../checkers/apps/app-events.ts";
+import { Modals } from "../checkers/apps/modals.ts";
 import { AT_LEAST_ONCE } from "../checkers/cluster/deliveries.ts";
 import { ONCE_A_PERIOD } from "../checkers/cluster/job-schedule.ts";
 import { Imports } from "../checkers/import-export/imports.ts";
@@ -77,6 +78,7 @@ export class Jobs {
   readonly #chore: Chore;
   readonly #imports: Imports;
   readonly #appEvents: AppEvents;
+  readonly #modals: Modals;
   readonly #app: App;
   #calmSinceUs = 0;
 
@@ -91,6 +93,7 @@ export class Jobs {
     this.#expiry = new Expiry(report, coverage);
     this.#imports = new Imports(report, coverage);
     this.#appEvents = new AppEvents(report, coverage);
+    this.#modals = new Modals(report, coverage);
     this.#app = new App(random.branch("app"), this.#appEvents);
     this.bucket = new Bucket(random.branch("bucket"), report, coverage);
     audience.add(
@@ -99,6 +102,7 @@ export class Jobs {
       this.#relay,
       this.#later,
       this.#appEvents,
+      this.#modals,
       this.#expiry,
       new Company(report, coverage),
       this.#imports,
@@ -142,6 +146,7 @@ export class Jobs {
       gapUsMean: gapUsMean / PLANS_PER_VISIT,
       ownerToken: this.#parts.ownerToken,
       dateMs: () => this.#dateMs(),
+      onListed: (listed) => this.#modals.onListed(listed),
       onReady: (token, roomIds) => {
         this.#app.token = token;
         for (const roomId of roomIds) this.#appEvents.roomIds.add(roomId);

@@ -36,6 +36,20 @@ export const JOB_MUTANTS: readonly Mutant[] = [
     worlds: FAILOVERS,
   },
   {
+    name: "trigger-not-spent",
+    what: "a trigger opens as many modals as its app asks for",
+    edits: [
+      {
+        file: "packages/chat/src/features/apps/views.ts",
+        search: "isTriggered ? revision : before",
+        replacement: "before",
+      },
+    ],
+    caughtBy: ["apps: one modal for a trigger"],
+    seedsMax: 4,
+    worlds: FAILOVERS,
+  },
+  {
     name: "app-cursor-ignored",
     what: "an app's acknowledgements leave its events in the queue",
     edits: [

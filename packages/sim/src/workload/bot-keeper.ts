@@ -1,6 +1,6 @@
 // Somebody who has a bot in two private rooms. They write in one. The bot posts in the other, where
 // they only react, because the other checkers account only for what a client has sent.
-import { BotTokenKind, RoomVisibility } from "@parley/protocol";
+import { AppUse, BotTokenKind, type ListAppsResponse, RoomVisibility } from "@parley/protocol";
 import type { Prng } from "../world/prng.ts";
 import type { Visitor } from "./visitor.ts";
 
@@ -10,6 +10,7 @@ const SECRET = "the-secret-of-a-robot-0";
 /** A bot that is made before the upgrade has the strict order anyway. */
 const STRICT_CHANCE = 0.3;
 const SCHEDULE_CHANCE = 0.2;
+const FORM_CHANCE = 0.2;
 const AHEAD_MS_MAX = 3_000;
 
 export interface BotKeeperParts {
@@ -21,6 +22,7 @@ export interface BotKeeperParts {
   ownerToken(): string;
   /** By the clock of some node. */
   dateMs(): number;
+  onListed(listed: ListAppsResponse): void;
   onReady(appToken: string, roomIds: readonly number[]): void;
 }
 
@@ -53,7 +55,17 @@ export class BotKeeper {
       const fields = { roomId, body: "beep later", dueAtMs, requestId: visitor.uuid() };
       await visitor.ask("schedulePost", fields, `xoxb-${SECRET}`);
     };
+    const fillInForm = async () => {
+      await visitor.once("runCommand", { roomId: talkId, name: "form" }, keeper.token);
+      const listed = await visitor.ask("listApps", {}, keeper.token);
+      if (listed === undefined) return;
+      this.#parts.onListed(listed);
+      const use = random.pick([AppUse.APP_USE_SUBMIT, AppUse.APP_USE_CLOSE]);
+      for (const { id } of listed.modals)
+        await visitor.ask("useApp", { use, viewId: id }, keeper.token);
+    };
     while (!visitor.isStopped) {
+      if (random.chance(FORM_CHANCE)) await fillInForm();
       if (random.chance(SCHEDULE_CHANCE)) await schedule();
       await (random.chance(0.5) ? visitor.send(keeper, talkId, "hello") : post());
       await visitor.pause(random.exponential(gapUsMean));
@@ -72,6 +84,7 @@ export class BotKeeper {
       );
     };
     const botId = (await asOwner("createBot", { name: BOT }))?.account?.id ?? 0;
+    await asOwner("updateBot", { botId, commands: { commands: [{ name: "form", about: "" }] } });
     if (random.chance(STRICT_CHANCE)) await asOwner("updateBot", { botId, strictOrder: true });
     for (const kind of [BotTokenKind.BOT_TOKEN_KIND_API, BotTokenKind.BOT_TOKEN_KIND_APP]) {
       await asOwner("createBotToken", { botId, kind, secret: SECRET });

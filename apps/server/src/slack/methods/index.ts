@@ -8,6 +8,7 @@ import { REACTION_METHODS } from "./reactions.ts";
 import { SCHEDULED_METHODS } from "./scheduled.ts";
 import { TEAM_METHODS } from "./team.ts";
 import { USER_METHODS } from "./users.ts";
+import { VIEW_METHODS } from "./views.ts";
 
 export const METHODS: ReadonlyMap<string, Method> = new Map(
   [
@@ -18,6 +19,7 @@ export const METHODS: ReadonlyMap<string, Method> = new Map(
     ...USER_METHODS,
     ...TEAM_METHODS,
     ...FILE_METHODS,
+    ...VIEW_METHODS,
     OPEN_CONNECTION,
   ].map((one) => [one.name, one]),
 );

@@ -182,7 +182,7 @@ export function backlogOf({ db }: Rows, accountId: number) {
   };
 }
 
-const NO_ANSWER = { encode: () => ({ finish: () => NO_BYTES }), decode: () => ({}) };
+export const NO_ANSWER = { encode: () => ({ finish: () => NO_BYTES }), decode: () => ({}) };
 
 const connectApp = logged("connectApp", NO_ANSWER, {
   since: STATE_VERSION_0_3_0,

@@ -44,7 +44,7 @@ async function withBot(scopes: BotScope[] = []) {
     const receiver: AppReceiver = {
       event: (event) => answer(events, event, takes(event)),
       probe: () => answer([], 0),
-      interaction: ({ text }) => answer(calls, text),
+      interaction: ({ text }) => answer(calls, text).then(() => ({})),
       end() {},
     };
     const link = bots.link(identity, await world.clock.finish(bots.announceApp(caller)), receiver);

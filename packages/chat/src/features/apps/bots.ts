@@ -224,6 +224,9 @@ const updateBot = write("updateBot", {
     if (requestUrl || manifest) checkMayReadAs(actor, bot);
     if (displayName && displayName !== account.displayName) {
       context.publishAccount(account, { displayName });
+    } else if (manifest) {
+      // So clients load the list of apps again.
+      context.publishAccount(account);
     }
     const url = { accountId: botId, kind: Kind.requestUrl, paused: account.deactivated };
     if (requestUrl) issue(context, { ...url, ...onWordOf(actor) });

@@ -1,12 +1,14 @@
 // Slash commands and clicks. They reach the app that is connected now, or fail. Storing them would
 // let an app that comes back carry out an order that its giver has long given up on.
 import {
+  type AppReply,
   type BotCommand,
   type Card,
   ClickResponse,
-  type Interaction,
+  Interaction,
   ListCommandsResponse,
   type MenuState,
+  messageOf,
   ParleyError,
   RunCommandResponse,
 } from "@parley/protocol";
@@ -20,6 +22,7 @@ import { CACHED_BOTS } from "../identity/index.ts";
 import { checkBody } from "../messages/index.ts";
 import { postAt } from "./post-reads.ts";
 import { checkMayWrite, sealedPartOf } from "./posts.ts";
+import { triggerFor } from "./triggers.ts";
 
 const listCommands = served("listCommands", async (node, request, caller, { accountId }) => {
   const { accessCache } = node;
@@ -55,8 +58,9 @@ const runCommand = served("runCommand", async (node, request, caller, actor) => 
     throw new ParleyError("ACTION_NOT_FOUND", "No bot in this room has that command.");
   }
   const { accountId } = actor;
-  const asked = { ...NOTHING, botId, accountId, roomId, threadRootSeq, command: name, text };
-  return RunCommandResponse.encode(await hand(node, asked, request.requestId)).finish();
+  const asked = { botId, accountId, roomId, threadRootSeq, command: name, text };
+  await hand(node, asked, request.requestId);
+  return RunCommandResponse.encode({ revision: node.accessCache.appliedIndex }).finish();
 });
 
 const click = served("click", async (node, request, caller, actor) => {
@@ -80,8 +84,9 @@ const click = served("click", async (node, request, caller, actor) => {
   const { botId, threadRootSeq } = shown;
   const place = isGenuine ? { ephemeralId: ephemeral.id } : { seq };
   const menus = menusOf(shown.card, [...request.chosen.slice(-CHOSEN_MAX), action]);
-  const asked = { ...NOTHING, ...place, botId, accountId, roomId, threadRootSeq, action, menus };
-  return ClickResponse.encode(await hand(node, asked, request.requestId)).finish();
+  const asked = { ...place, botId, accountId, roomId, threadRootSeq, action, menus };
+  await hand(node, asked, request.requestId);
+  return ClickResponse.encode({ revision: node.accessCache.appliedIndex }).finish();
 });
 
 function menusOf(card: Card | undefined, chosen: readonly string[]): MenuState[] {
@@ -94,13 +99,17 @@ function menusOf(card: Card | undefined, chosen: readonly string[]): MenuState[]
 }
 
 const CHOSEN_MAX = 100;
-const NOTHING = { command: "", text: "", action: "", seq: 0, ephemeralId: "", menus: [] };
 
-async function hand(node: AskedNode, asked: Omit<Interaction, "requestId">, requestId: string) {
-  if (await node.apps.call({ ...asked, requestId: node.requestId(requestId) })) {
-    return { revision: node.accessCache.appliedIndex };
-  }
-  const named = node.accessCache.account(asked.botId)?.displayName ?? "";
+/** The node must be current. Rejects unless the app acknowledges it. */
+export async function hand(
+  node: AskedNode,
+  asked: Partial<Interaction>,
+  requestId: string,
+): Promise<AppReply> {
+  const interaction = messageOf(Interaction, { ...asked, requestId: node.requestId(requestId) });
+  const reply = await node.apps.call({ ...interaction, trigger: triggerFor(node, interaction) });
+  if (reply !== undefined) return reply;
+  const named = node.accessCache.account(interaction.botId)?.displayName ?? "";
   throw new ParleyError("APP_UNAVAILABLE", `${named} didn't answer. Try again later.`, { named });
 }
 

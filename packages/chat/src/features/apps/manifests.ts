@@ -9,6 +9,7 @@ import { checkLine, type Line } from "../../text.ts";
 import { BOTS } from "../identity/index.ts";
 
 const EVENTS_MAX = 100;
+const SHORTCUT: Line = { what: "A shortcut's text", bytesMax: 255 };
 const REQUEST_URL: Line = { what: "The request URL", bytesMax: LIMITS.requestUrlBytesMax };
 export const COMMAND_NAME = /^[a-z\d_-]{1,32}$/;
 
@@ -24,7 +25,14 @@ export function storedManifest(manifest: AppManifest): Uint8Array {
   return encoded.length > 0 ? encoded : Uint8Array.of(32, 0);
 }
 
-export function checkManifest({ events, scopes, escapedCommands }: AppManifest): void {
+export function checkManifest(manifest: AppManifest): void {
+  const { events, scopes, escapedCommands, shortcuts } = manifest;
+  const { appShortcutsMax: max } = LIMITS;
+  ensure(shortcuts.length <= max, `An app can have ${max} shortcuts.`);
+  for (const { id, name, about } of shortcuts) {
+    for (const text of [id, name]) checkLine(SHORTCUT, text);
+    checkLine(SHORTCUT, about, 0);
+  }
   const areEvents = events.length <= EVENTS_MAX && events.every((it) => /^[a-z_.]{1,64}$/.test(it));
   ensure(areEvents, "The manifest's events have names such as app_mention.");
   const areScopes = scopes.length <= SCOPE_NAMES.size && scopes.every((it) => SCOPE_NAMES.has(it));

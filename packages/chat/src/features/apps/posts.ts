@@ -162,7 +162,7 @@ export function checkMayWrite(node: AskedNode, roomId: number, actor: Actor): vo
   }
 }
 
-function checkBot(account: { readonly bot?: boolean | undefined } | undefined): void {
+export function checkBot(account: { readonly bot?: boolean | undefined } | undefined): void {
   if (!account?.bot) throw denied("Only bots can post. People use Send.");
 }
 
@@ -194,11 +194,15 @@ function checkCardBytes({ length }: Uint8Array): void {
 }
 
 export function checkContent({ card: bytes, source }: Pick<PostCommand, "card" | "source">): void {
-  const { postSourceBytesMax: sourceMax, cardElementsMax: max } = LIMITS;
+  const { postSourceBytesMax: sourceMax } = LIMITS;
   if (utf8Length(source) > sourceMax) throw tooLarge(`A source can be at most ${sourceMax} bytes.`);
   ensure(source.isWellFormed() && !source.includes("\0"), "The source is not valid text.");
   checkCardBytes(bytes);
-  const card = decodeUntrusted(Card, bytes, CLIENT_FRAME_BOUNDS);
+  checkCard(decodeUntrusted(Card, bytes, CLIENT_FRAME_BOUNDS));
+}
+
+export function checkCard(card: Card): void {
+  const { cardElementsMax: max } = LIMITS;
   checkLine(SENDER, card.sender, 0);
   if (elementsIn(card) > max) throw tooLarge(`A card can have ${max} elements.`, "message", max);
   for (const { colour } of card.sections) {

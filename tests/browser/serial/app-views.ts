@@ -1,0 +1,129 @@
+import type { Page } from "playwright-core";
+import { describe, type TestContext, test } from "vitest";
+import { option, TICKET_MANIFEST, teachTickets } from "../../apps/ticket-app.ts";
+import { withBot } from "../../apps/workspace.ts";
+import { CHROMIUM, hasNoViolations, isReadable, PHONE, VIEWPORT } from "../chromium.ts";
+import { OWNER, sdkReturns } from "../sdk-person.ts";
+import { composer } from "../steps/composer.ts";
+import { actOn } from "../steps/messages.ts";
+import { confirming, connected, servingNode } from "../steps/shell.ts";
+import { stage } from "./stage.ts";
+
+/** The owner's page and a Bolt app, both at the first node. */
+async function withTickets(onTestFinished: TestContext["onTestFinished"]) {
+  const owner = await sdkReturns(stage.cluster, OWNER);
+  onTestFinished(() => owner.close());
+  const bot = await withBot(owner, stage.originOf(1));
+  onTestFinished(async () => void (await owner.call("deleteBot", { botId: bot.account.id })));
+  await bot.applyManifest(TICKET_MANIFEST);
+  const person = await stage.browserOf(owner, { path: `/r/${bot.roomId}` });
+  await connected(person.page);
+  const startApp = async (node: number) => {
+    const clientOptions = { slackApiUrl: `${stage.originOf(node)}/api/` };
+    const app = bot.bolt(onTestFinished, {
+      socketMode: true,
+      appToken: bot.appToken,
+      clientOptions,
+    });
+    const filed = teachTickets(app);
+    await app.start();
+    return { app, filed };
+  };
+  return { ...bot, owner, page: person.page, complaints: person.complaints, startApp };
+}
+
+async function choose(page: Page, label: string, typed: string, offered: string): Promise<void> {
+  await page.getByRole("combobox", { name: label }).fill(typed);
+  await page.getByRole("option", { name: offered }).first().waitFor();
+  await page.keyboard.press("Enter");
+}
+
+describe.skipIf(CHROMIUM === undefined)(
+  "apps' views",
+  { timeout: 300_000, concurrent: false },
+  () => {
+    test("what is typed into a modal survives the death of the page's node and the app's", async ({
+      expect,
+      onTestFinished,
+    }) => {
+      const { page, roomName, startApp } = await withTickets(onTestFinished);
+      const serving = await servingNode(page);
+      const first = await startApp(serving);
+      await composer(page).fill("/ticket bu");
+      await composer(page).press("Enter");
+      const form = page.getByRole("dialog", { name: "Ticket" });
+      await form.getByRole("button", { name: roomName }).waitFor();
+      for (const key of ["End", "g", "Enter"]) await page.keyboard.press(key);
+      await form.getByText("Say more than that.").waitFor();
+      await page.keyboard.type(" in the kitchen");
+      await form.getByLabel("Details").fill("It drips.");
+      await choose(page, "Priority", "hi", "high");
+      await choose(page, "Service", "tap", "tap-api 🎉");
+      await choose(page, "Watchers", OWNER, `@${OWNER}`);
+      await form.getByLabel("urgent").check();
+      await form.getByLabel("Hours").fill("1.5");
+      await form.getByLabel("Due").fill("2031-02-03");
+      await hasNoViolations(page);
+      await form.getByRole("button", { name: "Help" }).click();
+      await page.getByRole("dialog", { name: "Help" }).getByText("Say what you saw.").waitFor();
+      await page.keyboard.press("Escape");
+      await form.waitFor();
+
+      stage.cluster.kill(serving);
+      onTestFinished(() => stage.cluster.heal());
+      await first.app.stop();
+      await form.getByRole("button", { name: "Send" }).click();
+      await form.getByText("The bot didn't answer.").waitFor();
+      const { filed } = await startApp((serving % 3) + 1);
+      await form.getByRole("button", { name: "Send" }).click();
+      await form.waitFor({ state: "detached" });
+      expect(filed).toMatchObject([
+        {
+          Title: { value: "bug in the kitchen" },
+          Details: { value: "It drips." },
+          Priority: { selected_option: option("high") },
+          Size: { selected_option: option("S") },
+          Flags: { selected_options: [option("urgent")] },
+          Service: { selected_option: option("tap-api :tada:") },
+          Watchers: { selected_users: [expect.stringMatching(/^U0/)] },
+          Room: { selected_conversation: expect.stringMatching(/^C0/) },
+          Hours: { value: "1.5" },
+          Due: { selected_date: "2031-02-03" },
+        },
+      ]);
+    });
+
+    test("a Home and both kinds of shortcut open a modal, which fits a phone", async ({
+      expect,
+      onTestFinished,
+    }) => {
+      const { page, complaints, owner, roomId, startApp } = await withTickets(onTestFinished);
+      await startApp(2);
+      const form = page.getByRole("dialog", { name: "Ticket" });
+      await owner.send(roomId, "The tap drips");
+      await actOn(page.locator(".message", { hasText: "The tap drips" }), "Make a ticket of it");
+      expect(await form.getByLabel("Title").inputValue()).toBe("The tap drips");
+      await form.getByLabel("Details").fill("never mind");
+      await confirming(page, () => page.keyboard.press("Escape"));
+      await form.waitFor({ state: "detached" });
+
+      await page.getByRole("button", { name: "Apps" }).click();
+      await page.getByRole("button", { name: "New ticket" }).click();
+      await page.setViewportSize(PHONE);
+      await form.waitFor();
+      await isReadable(page, "an app's modal on a phone");
+      await page.setViewportSize(VIEWPORT);
+      await form.getByRole("button", { name: "Cancel" }).click();
+
+      await page.getByRole("button", { name: "Apps" }).click();
+      await page.getByRole("button", { name: "Open Home" }).click();
+      await page.getByText("Tickets so far: 0").waitFor();
+      await hasNoViolations(page);
+      await page.getByRole("button", { name: "File one" }).click();
+      await form.getByLabel("Title").fill("The lamp flickers");
+      await page.keyboard.press("Enter");
+      await page.getByText("Tickets so far: 1").waitFor();
+      expect(complaints).toEqual([]);
+    });
+  },
+);
