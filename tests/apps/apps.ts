@@ -134,6 +134,19 @@ export function appTests(scene: Scene): void {
     expect(frames.at(-1)).toEqual({ type: "disconnect", reason: "link_disabled" });
   });
 
+  test("the status says when the strict order blocks an app", async () => {
+    const { ann, server } = scene;
+    const { account, roomId, webWith, appToken } = await withBot(ann, server.http);
+    await ann.call("updateBot", { botId: account.id, strictOrder: true });
+    const socket = new WebSocket((await webWith(appToken).apps.connections.open()).url ?? "");
+    onTestFinished(() => socket.terminate());
+    await ann.send(roomId, "ignored");
+    const health = async () =>
+      (await ann.call("getOverview")).dependencies.find(({ botId }) => botId === account.id);
+    await expect.poll(health).toMatchObject({ lastError: expect.stringContaining("strict order") });
+    expect((await health())?.failingSinceMs).toBeGreaterThan(0);
+  });
+
   test("a request URL on a private network is not called, and the log says what would allow it", async () => {
     const { ann, server } = scene;
     const { account, roomId, name } = await withBot(ann, server.http);

@@ -7,6 +7,7 @@ import {
   type ListRoomsRequest,
   type OperationName,
   ParleyError,
+  type UpdateRoomRequest,
 } from "@parley/protocol";
 import type { Identity } from "./asked-node.ts";
 
@@ -19,6 +20,8 @@ const {
   BOT_SCOPE_PEOPLE: PEOPLE,
   BOT_SCOPE_JOIN: JOIN,
   BOT_SCOPE_EMAIL: EMAIL,
+  BOT_SCOPE_PINS: PINS,
+  BOT_SCOPE_ROOMS: ROOMS,
 } = BotScope;
 
 export const SCOPE_NAMES: ReadonlyMap<BotScope, string> = new Map([
@@ -29,6 +32,8 @@ export const SCOPE_NAMES: ReadonlyMap<BotScope, string> = new Map([
   [PEOPLE, "people"],
   [JOIN, "join"],
   [EMAIL, "email"],
+  [PINS, "pins"],
+  [ROOMS, "rooms"],
 ]);
 
 /** Those of 0.3.0. A token has them unless it names its own, and never gains another. */
@@ -79,6 +84,12 @@ const NEEDED: Readonly<Partial<Record<OperationName, BotScope>>> = {
   listUserGroups: PEOPLE,
   listUserGroupMembers: PEOPLE,
   joinRoom: JOIN,
+  pin: PINS,
+  createRoom: ROOMS,
+  updateRoom: ROOMS,
+  setRoomRules: ROOMS,
+  inviteMember: ROOMS,
+  removeMember: ROOMS,
 };
 
 export function grantsOf(kind: BotTokenKind, scopes: readonly BotScope[]): number {
@@ -97,6 +108,9 @@ export function scopesOf(grants: number): BotScope[] {
 /** Undefined if no bot may ask this. */
 export function scopeFor(name: OperationName, request: object): BotScope | undefined {
   if (name === "listRooms" && (request as ListRoomsRequest).public) return JOIN;
+  // Only people decide who can read what was said.
+  const { visibility, history } = request as UpdateRoomRequest;
+  if (name === "updateRoom" && (visibility || history)) return undefined;
   const { accountId, username } = request as GetAccountRequest;
   return name === "getAccount" && (accountId || username) ? PEOPLE : NEEDED[name];
 }

@@ -392,7 +392,7 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     botId,
     kind: fc.constantFrom(0, 1, 2, 3),
     tokenHash: token,
-    scopes: fc.constantFrom([], [1, 2], [9]),
+    scopes: fc.constantFrom([], [1, 2], [9], [20]),
     roomId: fc.oneof(fc.constant(0), roomId),
   }),
   op1("revokeBotToken", { tokenId: botId, requestId: fc.constant("") }),

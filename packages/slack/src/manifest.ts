@@ -21,6 +21,8 @@ const {
   BOT_SCOPE_PEOPLE: PEOPLE,
   BOT_SCOPE_JOIN: JOIN,
   BOT_SCOPE_EMAIL: EMAIL,
+  BOT_SCOPE_PINS: PINS,
+  BOT_SCOPE_ROOMS: ROOMS,
 } = BotScope;
 
 /** Slack's scopes, and those of Parley's that their methods need. */
@@ -34,6 +36,10 @@ const SCOPES: readonly (readonly [names: string, needed: readonly BotScope[]])[]
   ["users:read.email", [PEOPLE, EMAIL]],
   ["reactions:write", [REACT]],
   ["files:write", [FILES]],
+  ["pins:read", [READ]],
+  ["pins:write", [PINS]],
+  ["channels:manage channels:write.invites channels:write.topic", [ROOMS]],
+  ["groups:write groups:write.invites groups:write.topic", [ROOMS]],
 ];
 const SHORTCUT_BYTES_MAX = 255;
 const FEATURES = ["bot_user", "slash_commands", "app_home", "shortcuts"];

@@ -6,11 +6,13 @@ export type Fields = Readonly<Record<string, unknown>>;
 /** C0 and C1, but for tab and line feed. An escape sequence that colours a log goes as a whole. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: it is there to find them
 const CONTROL = /\x1b\[[\d;]{0,32}m|[\0-\x08\x0b-\x1f\x7f-\x9f]/g;
+/** The oldest browsers that read a manifest lack `toWellFormed`. */
+const LONE_SURROGATE = /\p{Cs}/gu;
 
 export function textOf(value: unknown): string {
   if (typeof value === "number" || typeof value === "boolean") return String(value);
   if (typeof value !== "string") return "";
-  return value.toWellFormed().replace(/\r\n?/g, "\n").replace(CONTROL, "");
+  return value.replace(LONE_SURROGATE, "\ufffd").replace(/\r\n?/g, "\n").replace(CONTROL, "");
 }
 
 export function isTrue(value: unknown): boolean {

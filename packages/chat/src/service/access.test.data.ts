@@ -133,6 +133,8 @@ export const BY_SCOPE: Readonly<Record<string, readonly OperationName[]>> = {
   files:  ["upload", "beginUpload", "uploadPiece", "cancelUpload"],
   people: ["listAccounts", "getPeople", "getAvatar", "listMembers", "listUserGroups", "listUserGroupMembers"],
   join:   ["joinRoom"],
+  pins:   ["pin"],
+  rooms:  ["createRoom", "updateRoom", "setRoomRules", "inviteMember", "removeMember"],
 };
 
 // What is about no room, by the role in the instance. The guest knows paul, but not nina.

@@ -129,6 +129,7 @@ function scopeOf({ name, request }: Row<string>): string | undefined {
   const fields = request(fixture.places.square, "bot");
   if (name === "listRooms" && "public" in fields) return "join";
   if (name === "getAccount" && "username" in fields) return "people";
+  if (name === "updateRoom" && ("visibility" in fields || "history" in fields)) return undefined;
   return Object.keys(BY_SCOPE).find((scope) => BY_SCOPE[scope]?.includes(name));
 }
 

@@ -33,7 +33,16 @@ export const PEOPLE = [
   ...["paul", "nina", "blocker", "blocked", "gone", "deputy", "guest", "visitor"],
 ] as const;
 /** Each names a token of the bot that has only this scope. That of "bot" has all. */
-export const SCOPES = ["write", "read", "react", "files", "people", "join"] as const;
+export const SCOPES = [
+  "write",
+  "read",
+  "react",
+  "files",
+  "people",
+  "join",
+  "pins",
+  "rooms",
+] as const;
 type Person = (typeof PEOPLE)[number];
 
 /** Texts that only some may be shown. */
@@ -232,12 +241,11 @@ async function addBot(world: World, tokens: Map<string, string>): Promise<number
     await world.call("createBotToken", { botId, kind, secret, scopes }, root);
     tokens.set(name, (kind === BotTokenKind.BOT_TOKEN_KIND_APP ? "xapp-" : "xoxb-") + secret);
   };
-  await add("bot", BotTokenKind.BOT_TOKEN_KIND_API);
+  const scopeOf = (name: string) =>
+    BotScope[`BOT_SCOPE_${name.toUpperCase()}` as keyof typeof BotScope];
+  await add("bot", BotTokenKind.BOT_TOKEN_KIND_API, SCOPES.map(scopeOf));
   await add("app", BotTokenKind.BOT_TOKEN_KIND_APP);
-  for (const name of SCOPES) {
-    const scope = BotScope[`BOT_SCOPE_${name.toUpperCase()}` as keyof typeof BotScope];
-    await add(name, BotTokenKind.BOT_TOKEN_KIND_API, [scope]);
-  }
+  for (const name of SCOPES) await add(name, BotTokenKind.BOT_TOKEN_KIND_API, [scopeOf(name)]);
   const commands = { commands: [{ name: "go", about: "" }] };
   await world.call("updateBot", { botId, commands }, root);
   return botId;

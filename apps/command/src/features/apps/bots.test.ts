@@ -5,6 +5,7 @@ import { stripVTControlCharacters } from "node:util";
 import { hiddenCommands } from "@parley/client";
 import { App, LogLevel } from "@slack/bolt";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { modal } from "../../../../../tests/apps/ticket-app.ts";
 import { post, signedUp, teachDeploying } from "../../../../../tests/apps/workspace.ts";
 import { parley } from "../../../../../tests/harness/command.ts";
 import { startServer } from "../../../../../tests/harness/running-server.ts";
@@ -34,7 +35,9 @@ async function ann() {
 
 test("a bot made by command answers a slash command and a click in the terminal", async () => {
   const { client, run, address, roomId } = await ann();
-  const bot = JSON.parse(await run("bots create ship --room ops --command deploy --json"));
+  const bot = JSON.parse(
+    await run("bots create ship --room ops --command deploy --command form --json"),
+  );
   const app = new App({
     token: bot.token,
     appToken: bot.app_token,
@@ -43,6 +46,10 @@ test("a bot made by command answers a slash command and a click in the terminal"
     clientOptions: { slackApiUrl: bot.api_url },
   });
   teachDeploying(app);
+  app.command("/form", async ({ ack, client: web, body: { trigger_id } }) => {
+    await ack();
+    await web.views.open({ trigger_id, view: modal("form", "A form") });
+  });
   await app.start();
   onTestFinished(async () => void (await app.stop()));
 
@@ -65,6 +72,8 @@ test("a bot made by command answers a slash command and a click in the terminal"
   await shows(/main deployed by @ann/);
   expect(await post(bot.webhook_url, { text: "*Done* \u001b[2J" })).toBe("200 ok");
   await shows(/#2 .*Done/);
+  chat.enter("/form");
+  await shows(/opened a form for you; fill it in at http:/);
   chat.quit();
   await ended;
 });

@@ -17,6 +17,9 @@ const ALLOWED: Readonly<Record<number, string>> = {
   [BotScope.BOT_SCOPE_PEOPLE]: "look up people and groups",
   [BotScope.BOT_SCOPE_JOIN]: "list public rooms, and join them",
   [BotScope.BOT_SCOPE_EMAIL]: "read people's email addresses",
+  [BotScope.BOT_SCOPE_PINS]: "pin messages",
+  [BotScope.BOT_SCOPE_ROOMS]:
+    "create rooms, add people to its rooms, and manage those whose admin it is",
 };
 
 /** Shows what the app may do, and rejects unless the admin agrees. */

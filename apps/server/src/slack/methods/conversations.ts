@@ -4,7 +4,7 @@ import { checkScope, hasScope } from "@parley/chat";
 import { type Post, type PostRange, postsInRange } from "@parley/chat/apps";
 import { BotScope, LIMITS, type Room } from "@parley/protocol";
 import { isAbsent, isTrue, textOf } from "@parley/slack/values";
-import { type Call, findPost, findRoom, ownRoom, requiredPerson } from "../call.ts";
+import { type Call, findPost, findRoom, ownRoom, personOf, requiredPerson } from "../call.ts";
 import { SlackError } from "../errors.ts";
 import { channelTypeOf, idOf, parseTs } from "../ids.ts";
 import { conversationOf, messageOf } from "../objects.ts";
@@ -52,13 +52,17 @@ function hasConversation({ bots: { accessCache }, caller }: Call, people: readon
 }
 
 /** Slack's lists of people are texts with commas. */
-export function peopleIn(call: Call, given: unknown, countMax: number) {
+export function peopleIn(call: Call, given: unknown, countMax: number, skipsUnknown = false) {
   const named = [given]
     .flat()
     .map(textOf)
     .join()
     .split(",", countMax + 1);
-  return named.map((user) => requiredPerson(call, user));
+  if (named.length > countMax) throw new SlackError("too_many_users");
+  const isKnown = (user: string) => personOf(call, user.trim())?.deleted === false;
+  return named
+    .filter((user) => !skipsUnknown || isKnown(user))
+    .map((user) => requiredPerson(call, user));
 }
 
 export async function visibleRoom(call: Call) {

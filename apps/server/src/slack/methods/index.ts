@@ -5,6 +5,7 @@ import { CONVERSATION_METHODS } from "./conversations.ts";
 import type { Method } from "./declare.ts";
 import { FILE_METHODS } from "./files.ts";
 import { REACTION_METHODS } from "./reactions.ts";
+import { ROOM_METHODS } from "./rooms.ts";
 import { SCHEDULED_METHODS } from "./scheduled.ts";
 import { TEAM_METHODS } from "./team.ts";
 import { USER_METHODS } from "./users.ts";
@@ -16,6 +17,7 @@ export const METHODS: ReadonlyMap<string, Method> = new Map(
     ...SCHEDULED_METHODS,
     ...REACTION_METHODS,
     ...CONVERSATION_METHODS,
+    ...ROOM_METHODS,
     ...USER_METHODS,
     ...TEAM_METHODS,
     ...FILE_METHODS,

@@ -42,7 +42,11 @@ import {
 } from "../../state/paging.ts";
 import { type AccountRow, type MemberRow, ROOMS, type RoomRow } from "../../state/tables.ts";
 import { roomView } from "../../state/views.ts";
-import { STATE_VERSION_0_1_0, STATE_VERSION_0_2_0 } from "../../state-version.ts";
+import {
+  STATE_VERSION_0_1_0,
+  STATE_VERSION_0_2_0,
+  STATE_VERSION_0_4_0,
+} from "../../state-version.ts";
 import {
   checkLine,
   cleanUsername,
@@ -85,7 +89,11 @@ const createRoom = write("createRoom", {
     const fields = { name, nameKey, visibility, topic };
     checkNameFree(context, { ...ROOMS.blank, ...fields });
     checkRoomLimits(context, account.id);
-    const room = foundRoom(context, fields, [account.id], RoomRole.ROOM_ROLE_OWNER);
+    // The first person to come owns a bot's room, and all read what it has said before they came.
+    const isByBot = account.bot && context.state.stateVersion >= STATE_VERSION_0_4_0;
+    const historyOpen = isByBot && visibility === RoomVisibility.ROOM_VISIBILITY_PRIVATE;
+    const role = isByBot ? RoomRole.ROOM_ROLE_ADMIN : RoomRole.ROOM_ROLE_OWNER;
+    const room = foundRoom(context, { ...fields, historyOpen }, [account.id], role);
     context.tell("onRoomCreated", { room, byId: account.id });
     return { room: ownRoomView(context, room, account) };
   },

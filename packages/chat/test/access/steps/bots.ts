@@ -1,5 +1,7 @@
 import { BOTS } from "../../../src/features/identity/bot-store.ts";
+import { SCOPE_NAMES } from "../../../src/grants.ts";
 import { SIGN_INS } from "../../../src/state/tables.ts";
+import { STATE_VERSION_0_4_0 } from "../../../src/state-version.ts";
 import { Breach, type Company } from "../company.ts";
 import type { Session } from "../tries.ts";
 import { makeInvite, remove } from "./rooms.ts";
@@ -10,7 +12,15 @@ const TOKENS = SIGN_INS.where("grants > 0 ORDER BY id");
 
 async function giveToken(company: Company, admin: Session, botId: number): Promise<void> {
   const secret = company.newSecret();
-  if (!(await company.call("createBotToken", { botId, kind: 1, secret }, admin.token))) return;
+  // 0.3.0 has only the default scopes.
+  const isUpgraded = company.rows.meta.stateVersion >= STATE_VERSION_0_4_0;
+  const request = {
+    botId,
+    kind: 1 as const,
+    secret,
+    scopes: isUpgraded ? [...SCOPE_NAMES.keys()] : [],
+  };
+  if (!(await company.call("createBotToken", request, admin.token))) return;
   const issued = { person: admin.person, accountId: botId, issuerId: admin.account.id };
   const value = `xoxb-${secret}`;
   company.secrets.push({ kind: "bot token", ...issued, value, barredFrom: new Set() });
@@ -68,6 +78,15 @@ export const BOT_STEPS = {
   "a bot writes"(turn, company) {
     const { value } = turn.secret(({ kind }) => kind === "bot token");
     return company.call("updateProfile", { displayName: "Robot" }, value);
+  },
+  async "a bot makes a private room for somebody"(turn, company) {
+    const [{ value }, { username }] = [
+      turn.secret(({ kind }) => kind === "bot token"),
+      turn.account(),
+    ];
+    const request = { name: company.newSecret(), visibility: 2 as const };
+    const roomId = (await company.call("createRoom", request, value))?.room?.id ?? 0;
+    await company.call("inviteMember", { roomId, username }, value);
   },
   revokeBotToken(turn, company) {
     const tokenId = turn.of(company.rows.db.all(TOKENS)).id;

@@ -41,6 +41,8 @@ const SCOPES = new Map<BotScope, string>([
   [BotScope.BOT_SCOPE_PEOPLE, t("bot.people")],
   [BotScope.BOT_SCOPE_JOIN, t("bot.join")],
   [BotScope.BOT_SCOPE_EMAIL, t("bot.email")],
+  [BotScope.BOT_SCOPE_PINS, t("bot.pins")],
+  [BotScope.BOT_SCOPE_ROOMS, t("bot.rooms")],
 ]);
 const DEFAULT_SCOPES = [...SCOPES.keys()].filter((scope) => scope <= BotScope.BOT_SCOPE_JOIN);
 const REVOKING = {

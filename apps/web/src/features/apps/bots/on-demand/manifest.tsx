@@ -25,6 +25,8 @@ const ALLOWED = new Map<BotScope, string>([
   [BotScope.BOT_SCOPE_PEOPLE, t("manifest.people")],
   [BotScope.BOT_SCOPE_JOIN, t("manifest.join")],
   [BotScope.BOT_SCOPE_EMAIL, t("manifest.email")],
+  [BotScope.BOT_SCOPE_PINS, t("manifest.pins")],
+  [BotScope.BOT_SCOPE_ROOMS, t("manifest.rooms")],
 ]);
 
 type Secrets = readonly (readonly [label: string, value: string | undefined])[];

@@ -116,7 +116,7 @@ export function Chooser(props: ElementProps) {
         onBlur={() => setIsOpen(false)}
         onEnter={() => (list.active ? pick(list.active) : setIsOpen(true))}
       />
-      {/* biome-ignore lint/a11y/noStaticElementInteractions: it only keeps the focus in the field */}
+      {/* biome-ignore lint/a11y/noStaticElementInteractions: the field keeps the focus */}
       <div onMouseDown={(event) => event.preventDefault()}>
         <Listbox list={list} className="picks" label={t("picker.offers")} onPick={pick}>
           {({ label, hint }) => (

@@ -1,9 +1,8 @@
 import { catalogue } from "../../../../text/catalogue.ts";
-import { english as shared } from "../../../../text/texts.ts";
+import { english as shared } from "../texts.ts";
 
 export const { english, t } = catalogue({
   ...shared,
-  "apps.title": "Apps",
   "apps.back": "All apps",
   "apps.home": "Open Home",
   "apps.noHome": "This app has nothing to show here yet.",
