@@ -19,6 +19,7 @@ export {
   curlLineFor,
   Ephemerals,
   hiddenCommands,
+  isRoomWebhook,
   listBots,
   webhookPath,
 } from "./apps/bots.ts";
@@ -29,6 +30,13 @@ export { People } from "./identity/people.ts";
 export { type Presence, Presences } from "./identity/presence.ts";
 export { type NewFactor, newSecondFactor } from "./identity/second-factor.ts";
 export { statusOf, type TypedStatus, typedStatus } from "./identity/status.ts";
+export {
+  type DraftConflict,
+  type DraftContent,
+  type DraftPlace,
+  type DraftStore,
+  DraftSync,
+} from "./messages/drafts.ts";
 export { emojiNameOf } from "./messages/emoji.ts";
 export { type QuoteSource, Quotes } from "./messages/quotes.ts";
 export { type Reader, RoomReaders } from "./messages/read-receipts.ts";

@@ -17,6 +17,7 @@ export const { english, t, rich } = catalogue({
   "composer.peerDeleted": "This person deleted their account.",
   "composer.allGone": "No one else here can get messages.",
   "composer.answeringEarlier": "Replying to an earlier message.",
+  "composer.noEmoji": "There is no emoji {emoji}.",
   "composer.send": "Send",
   "command.sendAnyway": "Send as message",
 
@@ -65,6 +66,9 @@ export const { english, t, rich } = catalogue({
   "command.escape": "To start a message with a slash, type two.",
   "command.unknown": "{word} isn't a command here. Type /help for a list.",
   "command.usage": "Usage: {usage}",
+  "command.me": "Say what you are doing, in italics",
+  "command.meWhat": "Add what you are doing, as in /me is at lunch.",
+  "command.shrug": "End your message with a shrug",
   "command.help": "Show all commands",
 
   "args.off": "[off]",
