@@ -26,6 +26,8 @@ export function lookUpTests(scene: Scene): void {
     expect(PIXEL.equals(await (await fetch(profile?.image_72 ?? "")).bytes())).toBe(true);
     expect((await web.users.getPresence({ user: "gus" })).presence).toBe("away");
     expect((await web.users.getPresence({ user: "bob" })).presence).toBe("active");
+    await bob.call("setAway", { away: true });
+    expect((await web.users.getPresence({ user: "bob" })).presence).toBe("away");
   });
 
   test("P12: only a token with the scope email sees or finds an address", async () => {

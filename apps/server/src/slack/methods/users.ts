@@ -63,9 +63,10 @@ export const USER_METHODS: readonly Method[] = [
     profile: (await userNamed(call, call.args.user))?.profile,
   })),
 
-  method("users.getPresence", { user: USED }, async (call) => ({
-    presence: (await accountNamed(call, call.args.user)).online ? "active" : "away",
-  })),
+  method("users.getPresence", { user: USED }, async (call) => {
+    const { online, away } = await accountNamed(call, call.args.user);
+    return { presence: online && !away ? "active" : "away" };
+  }),
 
   method("users.lookupByEmail", { email: USED }, async (call) => {
     const { bots, caller, args } = call;
