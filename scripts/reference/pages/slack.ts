@@ -1,5 +1,5 @@
 // The methods and events of Slack's that Parley serves.
-import { NO_EFFECT, REFUSED, USED } from "../../../apps/server/src/slack/methods/declare.ts";
+import { NO_EFFECT, REFUSED, USED } from "../../../apps/server/src/slack/declare.ts";
 import { METHODS } from "../../../apps/server/src/slack/methods/index.ts";
 import { EVENTS } from "../../../packages/slack/src/events.ts";
 import { code, type Page, table } from "../markdown.ts";

@@ -7,9 +7,9 @@ import type { ConversationsInfoResponse, FilesInfoResponse } from "@slack/web-ap
 import mime from "mime";
 import { type Bot, channelOf } from "./call.ts";
 import { storedSource } from "./content.ts";
+import type { Shape } from "./declare.ts";
 import { channelTypeOf, idOf, TEAM_ID, tsOf } from "./ids.ts";
 import { markupOf } from "./markup.ts";
-import type { Shape } from "./methods/declare.ts";
 
 export const secondsOf = (atMs: number): number => Math.floor(atMs / 1_000);
 

@@ -5,8 +5,8 @@ import { type Account, BotScope } from "@parley/protocol";
 import { nameOfEmoji } from "@parley/slack";
 import type { UsersInfoResponse } from "@slack/web-api";
 import type { Bot } from "./call.ts";
+import type { Shape } from "./declare.ts";
 import { idOf, TEAM_ID } from "./ids.ts";
-import type { Shape } from "./methods/declare.ts";
 import { secondsOf } from "./objects.ts";
 import { urlWith } from "./tickets.ts";
 

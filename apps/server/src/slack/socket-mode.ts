@@ -7,9 +7,9 @@ import type { BotGateway } from "@parley/chat/service";
 import { type Fields, isFields, textOf } from "@parley/slack/values";
 import type { WebSocket } from "ws";
 import { objectIn } from "./arguments.ts";
+import { method } from "./declare.ts";
 import { idOf } from "./ids.ts";
 import type { Kind } from "./interactions.ts";
-import { method } from "./methods/declare.ts";
 import { type Carrier, receiverOf } from "./receiver.ts";
 import { redeem, urlWith } from "./tickets.ts";
 

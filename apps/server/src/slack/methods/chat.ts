@@ -2,11 +2,11 @@
 import { isAbsent } from "@parley/slack/values";
 import { channelOf, contentFor, namedPost, ownRoom, requiredPerson } from "../call.ts";
 import { sourceOf, storedSource } from "../content.ts";
+import { type Method, method, NO_EFFECT, USED } from "../declare.ts";
 import { SlackError, saying } from "../errors.ts";
 import { tsOf, tsOfEphemeral } from "../ids.ts";
 import { messageOf, permalinkOf } from "../objects.ts";
 import { postSource, roomToPostIn, threadOf } from "../posting.ts";
-import { type Method, method, NO_EFFECT, USED } from "./declare.ts";
 
 export const CONTENT = {
   ...{ channel: USED, text: USED, blocks: USED, attachments: USED, markdown_text: USED },

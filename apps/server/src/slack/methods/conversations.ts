@@ -5,10 +5,10 @@ import { type Post, type PostRange, postsInRange } from "@parley/chat/apps";
 import { BotScope, LIMITS, type Room } from "@parley/protocol";
 import { isAbsent, isTrue, textOf } from "@parley/slack/values";
 import { type Call, findPost, findRoom, ownRoom, personOf, requiredPerson } from "../call.ts";
+import { type Method, method, NO_EFFECT, PAGED, TEAM, USED } from "../declare.ts";
 import { SlackError } from "../errors.ts";
 import { channelTypeOf, idOf, parseTs } from "../ids.ts";
 import { conversationOf, messageOf } from "../objects.ts";
-import { type Method, method, NO_EFFECT, PAGED, TEAM, USED } from "./declare.ts";
 import { filled, LIMIT_MAX, limitOf, pageEnd } from "./paging.ts";
 
 /** As `conversations.list` names them. */

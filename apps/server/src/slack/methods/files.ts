@@ -6,12 +6,12 @@ import { validateFileName } from "@parley/chat/text";
 import { BotScope, LIMITS } from "@parley/protocol";
 import { isAbsent, listOf, textOf } from "@parley/slack/values";
 import { sourceOf } from "../content.ts";
+import { type Method, method, NO_EFFECT, USED } from "../declare.ts";
 import { SlackError, saying } from "../errors.ts";
 import { idOf, numberOf } from "../ids.ts";
 import { fileOf } from "../objects.ts";
 import { postSource, roomToPostIn } from "../posting.ts";
 import { urlWith } from "../tickets.ts";
-import { type Method, method, NO_EFFECT, USED } from "./declare.ts";
 
 export const FILE_METHODS: readonly Method[] = [
   method(

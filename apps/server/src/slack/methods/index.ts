@@ -1,8 +1,9 @@
 // The methods of Slack's Web API that Parley serves. The reference is made from this list.
+
+import type { Method } from "../declare.ts";
 import { OPEN_CONNECTION } from "../socket-mode.ts";
 import { CHAT_METHODS } from "./chat.ts";
 import { CONVERSATION_METHODS } from "./conversations.ts";
-import type { Method } from "./declare.ts";
 import { FILE_METHODS } from "./files.ts";
 import { REACTION_METHODS } from "./reactions.ts";
 import { ROOM_METHODS } from "./rooms.ts";

@@ -4,9 +4,9 @@ import { BotScope } from "@parley/protocol";
 import { emojiNamed } from "@parley/slack";
 import { textOf } from "@parley/slack/values";
 import { type Call, channelOf, namedPost } from "../call.ts";
+import { MESSAGE, type Method, method, NO_EFFECT, REFUSED, USED } from "../declare.ts";
 import { SlackError, saying } from "../errors.ts";
 import { messageOf, permalinkOf } from "../objects.ts";
-import { MESSAGE, type Method, method, NO_EFFECT, REFUSED, USED } from "./declare.ts";
 
 const OF_FILES = { file: REFUSED, file_comment: REFUSED } as const;
 

@@ -11,10 +11,10 @@ import {
 } from "@parley/protocol";
 import { isAbsent, isTrue, textOf } from "@parley/slack/values";
 import { type Call, channelOf, namedPost, ownRoom, requiredPerson } from "../call.ts";
+import { MESSAGE, type Method, method, TEAM, USED } from "../declare.ts";
 import { SlackError, saying } from "../errors.ts";
 import { conversationOf, messageOf, permalinkOf } from "../objects.ts";
 import { peopleIn, visibleRoom } from "./conversations.ts";
-import { MESSAGE, type Method, method, TEAM, USED } from "./declare.ts";
 
 /** Each is a command of its own, and all must fit into one request's time. */
 const INVITED_MAX = 100;

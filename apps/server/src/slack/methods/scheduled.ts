@@ -5,12 +5,12 @@ import { BotScope, LIMITS } from "@parley/protocol";
 import { isAbsent, textOf } from "@parley/slack/values";
 import { type Call, channelOf, contentFor, ownRoom } from "../call.ts";
 import { sourceOf, storedSource } from "../content.ts";
+import { type Method, method, NO_EFFECT, PAGED, REFUSED, TEAM, USED } from "../declare.ts";
 import { SlackError, saying } from "../errors.ts";
 import { idOf, numberOf, TEAM_ID } from "../ids.ts";
 import { authorOf, secondsOf } from "../objects.ts";
 import { roomToPostIn, threadOf } from "../posting.ts";
 import { CONTENT, UNFURLS } from "./chat.ts";
-import { type Method, method, NO_EFFECT, PAGED, REFUSED, TEAM, USED } from "./declare.ts";
 import { limitOf, pageEnd } from "./paging.ts";
 
 const NO_SUCH = "invalid_scheduled_message_id";

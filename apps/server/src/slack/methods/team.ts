@@ -1,9 +1,9 @@
 // The team, and the bot's own place in it.
 import { cachedTeam } from "@parley/chat";
+import { type Method, method, NO_EFFECT } from "../declare.ts";
 import { idOf, TEAM_DOMAIN, TEAM_ID } from "../ids.ts";
 import { teamNameOf } from "../objects.ts";
 import { urlWith } from "../tickets.ts";
-import { type Method, method, NO_EFFECT } from "./declare.ts";
 
 export const TEAM_METHODS: readonly Method[] = [
   // It needs no majority, so that an app can start during an outage.

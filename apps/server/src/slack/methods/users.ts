@@ -4,10 +4,10 @@ import { personAtEmail } from "@parley/chat/apps";
 import { type Account, BotScope, LIMITS } from "@parley/protocol";
 import { isAbsent, isTrue, textOf } from "@parley/slack/values";
 import { type Call, channelOf, personOf } from "../call.ts";
+import { type Method, method, NO_EFFECT, PAGED, TEAM, USED } from "../declare.ts";
 import { SlackError, saying } from "../errors.ts";
 import { idOf, numberOf, TEAM_ID } from "../ids.ts";
 import { usersOf } from "../people.ts";
-import { type Method, method, NO_EFFECT, PAGED, TEAM, USED } from "./declare.ts";
 import { filled, limitOf, pageEnd } from "./paging.ts";
 
 /** In a list that has no pages (P11). */

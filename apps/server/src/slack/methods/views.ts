@@ -2,10 +2,10 @@
 import { ViewStep } from "@parley/protocol";
 import { isAbsent, textOf } from "@parley/slack/values";
 import { type Call, requiredPerson } from "../call.ts";
+import { type Method, method, REFUSED, USED } from "../declare.ts";
 import { SlackError } from "../errors.ts";
 import { numberOf } from "../ids.ts";
 import { show } from "../views.ts";
-import { type Method, method, REFUSED, USED } from "./declare.ts";
 
 const TRIGGERED = { view: USED, trigger_id: USED, interactivity_pointer: REFUSED };
 

@@ -7,6 +7,7 @@ import {
   BotTokenKind,
   hiddenCommands,
   newSecret,
+  type ParleyClient,
 } from "@parley/client/browser";
 import { type AppPlan, readManifest } from "@parley/slack/manifest";
 import { useId, useMemo, useState } from "react";
@@ -39,6 +40,34 @@ function planIn(text: string): { plan?: AppPlan; problem?: string } {
   }
 }
 
+async function apply(client: ParleyClient, bot: Account, { change }: AppPlan): Promise<Secrets> {
+  const signingSecret = change.requestUrl && newSecret();
+  const request = { ...change, displayName: undefined, botId: bot.id, signingSecret };
+  const { verificationToken } = await client.call("updateBot", request);
+  return [
+    [t("bot.signingSecret"), signingSecret],
+    [t("manifest.verificationToken"), verificationToken],
+  ];
+}
+
+async function create(client: ParleyClient, name: string, app: AppPlan): Promise<Secrets> {
+  const { displayName = "", requestUrl, manifest } = app.change;
+  const bot = (await client.call("createBot", { name, displayName })).account as Account;
+  const tokenOf = (kind: BotTokenKind, scopes: BotScope[] = []) =>
+    addBotToken(client, bot, { kind, scopes });
+  try {
+    return [
+      [t("bot.apiToken"), await tokenOf(BotTokenKind.BOT_TOKEN_KIND_API, manifest.scopes)],
+      [t("bot.appToken"), requestUrl ? "" : await tokenOf(BotTokenKind.BOT_TOKEN_KIND_APP)],
+      ...(await apply(client, bot, app)),
+    ];
+  } catch (cause) {
+    // It would only keep its name from the next try.
+    await client.call("deleteBot", { botId: bot.id }).catch(() => {});
+    throw cause;
+  }
+}
+
 /** Without an account, it makes a bot with its tokens. */
 export function ManifestForm({ account, run }: { readonly account?: Account; readonly run: Run }) {
   const { client } = useChat();
@@ -46,37 +75,13 @@ export function ManifestForm({ account, run }: { readonly account?: Account; rea
   const [text, setText] = useState("");
   const [secrets, setSecrets] = useState<Secrets>([]);
   const { plan, problem = "" } = useMemo(() => planIn(text), [text]);
-  const apply = async (bot: Account, { change }: AppPlan): Promise<Secrets> => {
-    const signingSecret = change.requestUrl && newSecret();
-    const request = { ...change, displayName: undefined, botId: bot.id, signingSecret };
-    const { verificationToken } = await client.call("updateBot", request);
-    return [
-      [t("bot.signingSecret"), signingSecret],
-      [t("manifest.verificationToken"), verificationToken],
-    ];
-  };
-  const create = async (name: string, app: AppPlan): Promise<Secrets> => {
-    const { displayName = "", requestUrl, manifest } = app.change;
-    const bot = (await client.call("createBot", { name, displayName })).account as Account;
-    const tokenOf = (kind: BotTokenKind, scopes: BotScope[] = []) =>
-      addBotToken(client, bot, { kind, scopes });
-    try {
-      return [
-        [t("bot.apiToken"), await tokenOf(BotTokenKind.BOT_TOKEN_KIND_API, manifest.scopes)],
-        [t("bot.appToken"), requestUrl ? "" : await tokenOf(BotTokenKind.BOT_TOKEN_KIND_APP)],
-        ...(await apply(bot, app)),
-      ];
-    } catch (cause) {
-      // It would only keep its name from the next try.
-      await client.call("deleteBot", { botId: bot.id }).catch(() => {});
-      throw cause;
-    }
-  };
   const submit: Submit = (value) =>
     plan &&
     run(
       async () => {
-        setSecrets(await (account ? apply(account, plan) : create(value("name"), plan)));
+        setSecrets(
+          await (account ? apply(client, account, plan) : create(client, value("name"), plan)),
+        );
         setText("");
       },
       account ? t("manifest.applied") : t("bot.created"),

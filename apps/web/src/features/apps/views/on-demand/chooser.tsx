@@ -87,21 +87,7 @@ export function Chooser(props: ElementProps) {
       <label htmlFor={id} className={element.label ? undefined : "sr-only"}>
         {labelOf(element)}
       </label>
-      <div className="row-buttons chips">
-        {chosen.map((one) => (
-          <button
-            key={one.value}
-            type="button"
-            onClick={() => change(chosen.filter((it) => it !== one))}
-          >
-            <span className="sr-only">{t("picker.remove")}</span>{" "}
-            <bdi>
-              <Name element={element} option={one} />
-            </bdi>
-            <Icon name="close" />
-          </button>
-        ))}
-      </div>
+      <Chips element={element} chosen={chosen} change={change} />
       <Combobox
         {...{ id, list, ref: field, value: text, ...ariaOf(props, id) }}
         aria-expanded={list.items.length > 0}
@@ -129,6 +115,28 @@ export function Chooser(props: ElementProps) {
       {note && list.items.length === 0 && <small role="status">{note}</small>}
       <Alert as="small" text={problem} />
       {element.hint && <small id={`${id}-hint`}>{element.hint}</small>}
+    </div>
+  );
+}
+
+type ChipsProps = Pick<ElementProps, "element" | "chosen"> & { change(next: ViewOption[]): void };
+
+function Chips({ element, chosen, change }: ChipsProps) {
+  return (
+    <div className="row-buttons chips">
+      {chosen.map((one) => (
+        <button
+          key={one.value}
+          type="button"
+          onClick={() => change(chosen.filter((it) => it !== one))}
+        >
+          <span className="sr-only">{t("picker.remove")}</span>{" "}
+          <bdi>
+            <Name element={element} option={one} />
+          </bdi>
+          <Icon name="close" />
+        </button>
+      ))}
     </div>
   );
 }

@@ -2,8 +2,8 @@
 // Slack's own client, so a new version of that client names whatever Slack has added.
 import { type Fields, isAbsent } from "@parley/slack/values";
 import type { WebClient } from "@slack/web-api";
-import type { Call } from "../call.ts";
-import { SlackError } from "../errors.ts";
+import type { Call } from "./call.ts";
+import { SlackError } from "./errors.ts";
 
 export const USED = "used" as const;
 export const NO_EFFECT = "no effect" as const;
