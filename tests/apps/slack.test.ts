@@ -3,7 +3,13 @@
 import { afterAll, beforeAll, describe, expect } from "vitest";
 import { startServer } from "../harness/running-server.ts";
 import { appTests } from "./apps.ts";
+import { clickTests } from "./clicks.ts";
+import { lookUpTests } from "./look-ups.ts";
+import { manifestTests } from "./manifests.ts";
+import { messageTests } from "./messages.ts";
+import { roomTests } from "./rooms.ts";
 import type { Scene } from "./scene.ts";
+import { viewTests } from "./views.ts";
 import { webApiTests } from "./web-api.ts";
 import { webhookTests } from "./webhooks.ts";
 import { signedUp } from "./workspace.ts";
@@ -30,3 +36,9 @@ afterAll(async () => {
 describe("webhooks", () => webhookTests(scene));
 describe("the Web API", () => webApiTests(scene));
 describe("apps", () => appTests(scene));
+describe("clicks", () => clickTests(scene));
+describe("messages", () => messageTests(scene));
+describe("look-ups", () => lookUpTests(scene));
+describe("manifests", () => manifestTests(scene));
+describe("views", () => viewTests(scene));
+describe("rooms", () => roomTests(scene));

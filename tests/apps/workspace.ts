@@ -1,7 +1,8 @@
 // A team with a room and a bot, and Slack's own clients, each pointed at the servers on loopback.
-import { addBotToken, BotTokenKind, ParleyClient } from "@parley/client";
+import { addBotToken, type BotScope, BotTokenKind, newSecret, ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import type { Account, Ephemeral } from "@parley/protocol";
+import { readManifest } from "@parley/slack/manifest";
 import { App, type AppOptions, LogLevel } from "@slack/bolt";
 import { WebClient } from "@slack/web-api";
 import { onTestFinished } from "vitest";
@@ -35,6 +36,15 @@ export async function withBot(owner: ParleyClient, origin: string, commands: str
     ...{ account, name, roomId, roomName, token, appToken, hookPath, webWith },
     hook: origin + hookPath,
     web: webWith(token),
+    /** Resolves with its secrets, which are empty unless it names a URL. */
+    async applyManifest(manifest: object) {
+      const { change } = readManifest(JSON.stringify({ display_information: {}, ...manifest }));
+      const signingSecret = change.requestUrl && newSecret();
+      const request = { ...change, botId: account.id, signingSecret };
+      return { signingSecret, ...(await owner.call("updateBot", request)) };
+    },
+    webThatMay: async (...scopes: BotScope[]) =>
+      webWith(await addBotToken(owner, account, { kind: BOT_TOKEN_KIND_API, scopes })),
     /** Not yet started. It stops with the test, whose own hook a concurrent test must give. */
     bolt(whenDone = onTestFinished, options: AppOptions = { socketMode: true, appToken }) {
       const app = new App({
@@ -61,6 +71,17 @@ export async function ephemeralsOf(client: ParleyClient): Promise<Ephemeral[]> {
   return seen;
 }
 
+/** The payloads that a started app gets from now on. It acknowledges each. */
+export async function listening(app: App): Promise<Record<string, unknown>[]> {
+  const bodies: Record<string, unknown>[] = [];
+  app.use(async ({ body, ack }) => {
+    bodies.push("event" in body ? body.event : body);
+    await ack?.();
+  });
+  await app.start();
+  return bodies;
+}
+
 /** The status and the text of the answer. */
 export async function post(url: string, body: unknown, headers: Record<string, string> = {}) {
   const sent = typeof body === "string" || body instanceof Uint8Array ? body : JSON.stringify(body);
@@ -75,6 +96,8 @@ export function wordOf(call: Promise<unknown>): Promise<string> {
     (cause) => cause.data?.error ?? String(cause),
   );
 }
+
+export const plain = (text: string) => ({ type: "plain_text" as const, text });
 
 export const APPROVAL = {
   text: "Deploy?",

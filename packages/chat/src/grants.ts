@@ -7,6 +7,7 @@ import {
   type ListRoomsRequest,
   type OperationName,
   ParleyError,
+  type UpdateRoomRequest,
 } from "@parley/protocol";
 import type { Identity } from "./asked-node.ts";
 
@@ -18,6 +19,9 @@ const {
   BOT_SCOPE_FILES: FILES,
   BOT_SCOPE_PEOPLE: PEOPLE,
   BOT_SCOPE_JOIN: JOIN,
+  BOT_SCOPE_EMAIL: EMAIL,
+  BOT_SCOPE_PINS: PINS,
+  BOT_SCOPE_ROOMS: ROOMS,
 } = BotScope;
 
 export const SCOPE_NAMES: ReadonlyMap<BotScope, string> = new Map([
@@ -27,7 +31,13 @@ export const SCOPE_NAMES: ReadonlyMap<BotScope, string> = new Map([
   [FILES, "files"],
   [PEOPLE, "people"],
   [JOIN, "join"],
+  [EMAIL, "email"],
+  [PINS, "pins"],
+  [ROOMS, "rooms"],
 ]);
+
+/** Those of 0.3.0. A token has them unless it names its own, and never gains another. */
+export const DEFAULT_SCOPES: readonly BotScope[] = [WRITE, READ, REACT, FILES, PEOPLE, JOIN];
 
 /** The scopes take the bits below. */
 const KIND_SHIFT = 24;
@@ -37,10 +47,15 @@ const NEEDED: Readonly<Partial<Record<OperationName, BotScope>>> = {
   leaveRoom: ANY,
   listRooms: ANY,
   getAccount: ANY,
+  listEmoji: ANY,
+  getEmoji: ANY,
   send: WRITE,
   post: WRITE,
   updatePost: WRITE,
   postEphemeral: WRITE,
+  schedulePost: WRITE,
+  removeLater: WRITE,
+  showView: WRITE,
   edit: WRITE,
   delete: WRITE,
   openDirect: WRITE,
@@ -66,7 +81,15 @@ const NEEDED: Readonly<Partial<Record<OperationName, BotScope>>> = {
   getPeople: PEOPLE,
   getAvatar: PEOPLE,
   listMembers: PEOPLE,
+  listUserGroups: PEOPLE,
+  listUserGroupMembers: PEOPLE,
   joinRoom: JOIN,
+  pin: PINS,
+  createRoom: ROOMS,
+  updateRoom: ROOMS,
+  setRoomRules: ROOMS,
+  inviteMember: ROOMS,
+  removeMember: ROOMS,
 };
 
 export function grantsOf(kind: BotTokenKind, scopes: readonly BotScope[]): number {
@@ -85,6 +108,9 @@ export function scopesOf(grants: number): BotScope[] {
 /** Undefined if no bot may ask this. */
 export function scopeFor(name: OperationName, request: object): BotScope | undefined {
   if (name === "listRooms" && (request as ListRoomsRequest).public) return JOIN;
+  // Only people decide who can read what was said.
+  const { visibility, history } = request as UpdateRoomRequest;
+  if (name === "updateRoom" && (visibility || history)) return undefined;
   const { accountId, username } = request as GetAccountRequest;
   return name === "getAccount" && (accountId || username) ? PEOPLE : NEEDED[name];
 }

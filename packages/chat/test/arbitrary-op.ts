@@ -1,5 +1,5 @@
 // Random operations. Ids and names come from small pools, so most hit something. Some are absurd.
-import { ImportedMessage, LIMITS, messageOf, SendCommand } from "@parley/protocol";
+import { AppManifest, ImportedMessage, LIMITS, messageOf, SendCommand } from "@parley/protocol";
 import fc from "fast-check";
 import type { Op } from "../src/operation.ts";
 import { STATE_VERSION } from "../src/state-version.ts";
@@ -52,6 +52,10 @@ const dueAtMs = fc.constantFrom(START_MS, START_MS + 500, START_MS + HOUR_MS, 0)
 const laterId = fc.oneof({ weight: 6, arbitrary: fc.integer({ min: 31, max: 33 }) }, someId);
 
 /** Mostly what the prologue has made last: a bot, its token and a message with a link. */
+const MANIFESTS = [[], ["app_mention", "channel_created", "member_left_channel", "team_join"]].map(
+  (events) => messageOf(AppManifest, { events, hasHome: true }),
+);
+const eventNumber = fc.integer({ min: 3_400, max: 4_000 });
 const botId = fc.oneof({ weight: 6, arbitrary: fc.integer({ min: 34, max: 40 }) }, someId);
 /** None, one with a sender, and one that is cut off. */
 const card = fc.constantFrom([], [10, 1, 97], [10, 9]).map((bytes) => Uint8Array.from(bytes));
@@ -415,7 +419,7 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     botId,
     kind: fc.constantFrom(0, 1, 2, 3),
     tokenHash: token,
-    scopes: fc.constantFrom([], [1, 2], [9]),
+    scopes: fc.constantFrom([], [1, 2], [9], [20]),
     roomId: fc.oneof(fc.constant(0), roomId),
   }),
   op1("revokeBotToken", { tokenId: botId, requestId: fc.constant("") }),
@@ -425,12 +429,22 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     commands: fc.constantFrom(undefined, { commands: [{ name: "go", about: "" }] }),
     requestUrl: fc.constantFrom(undefined, "", "https://a.test/"),
     signingSecret: fc.constantFrom("", "s".repeat(22)),
+    strictOrder: fc.constantFrom(undefined, true, false),
+    manifest: fc.constantFrom(undefined, undefined, ...MANIFESTS),
+    otherUrls: fc.constantFrom(undefined, undefined, {
+      urls: [{ use: "/go", url: "https://b.test/" }],
+    }),
   }),
   op1("deleteBot", { botId, requestId: fc.constant("") }),
   op1("adoptBot", { botId, requestId: fc.constant("") }),
   op1("keepWebhook", { tokenId: botId, requestId: fc.constant("") }),
   op1("connectApp", {}),
-  op1("acknowledgeAppEvents", { botId, number: fc.integer({ min: 3_400, max: 4_000 }) }),
+  op1("acknowledgeAppEvents", {
+    botId,
+    number: fc.oneof(fc.constant(0), eventNumber),
+    settled: fc.array(eventNumber, { maxLength: 3 }),
+    ignored: fc.array(eventNumber, { maxLength: 1 }),
+  }),
   op1("post", {
     roomId,
     body: text("beep"),
@@ -442,6 +456,17 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     mentionsRoom: fc.boolean(),
     source: text("", "{}"),
   }),
+  op1("schedulePost", {
+    ...{ dueAtMs, roomId, body: text("beep"), card, threadRootSeq, source: text("", "{}") },
+    ...{ mentionIds: fc.array(accountId, { maxLength: 2 }), mentionsRoom: fc.boolean() },
+  }),
+  op1("showView", {
+    ...{ step: fc.constantFrom(0, 1, 1, 2, 3, 4), accountId, viewId: laterId, version: fc.nat(1) },
+    triggerRevision: fc.constantFrom(0, 1_000_000),
+    ...{ externalId: text("", "a"), viewExternalId: text("", "a"), source: text("{}") },
+    content: fc.constant(new Uint8Array()),
+  }),
+  op1("closeView", { viewId: laterId, all: fc.boolean() }),
   op1("updatePost", { roomId, seq, body: text("boop"), card, source: text("", "{}") }),
   op1("setLinkPreviews", { enabled: fc.boolean(), requestId: fc.constant("") }),
   op1("removeLinkPreviews", { roomId, seq, requestId: fc.constant("") }),

@@ -1,45 +1,49 @@
-// What an app is sent: events, commands and clicks. They are the same over a socket and over HTTP.
+// What an app is sent: its events. They are the same over a socket and over HTTP.
 
 import { firstRestoredRevision } from "@parley/chat";
-import type { AppEvent } from "@parley/chat/apps";
-import { postAt } from "@parley/chat/apps";
-import type { Interaction } from "@parley/protocol";
-import { nameOfEmoji, slackActionOf } from "@parley/slack";
+import { type AppEvent, subscriptionOf } from "@parley/chat/apps";
+import { nameOfEmoji } from "@parley/slack";
 import type { Fields } from "@parley/slack/values";
-import { type Bot, channelOf, findRoom } from "./call.ts";
+import { type Bot, channelOf } from "./call.ts";
 import { channelTypeOf, idOf, TEAM_ID, tsOf } from "./ids.ts";
-import { authorOf, escaped, messageOf, secondsOf, textOf } from "./objects.ts";
-import { urlWith } from "./tickets.ts";
+import { markupOf } from "./markup.ts";
+import { authorOf, messageOf, secondsOf } from "./objects.ts";
+import { usersOf } from "./people.ts";
 
-/** One happening is one event, except that a mention is two. */
-export function payloadsOfEvent(bot: Bot, happening: AppEvent): Fields[] {
-  const { accountId } = bot.caller.identity;
-  const authorization = { team_id: TEAM_ID, user_id: idOf("U", accountId), is_bot: true };
-  const { number, revision } = happening;
+/** One, except for a mention from before 0.4.0, which is two. */
+export async function payloadsOfEvent(bot: Bot, happening: AppEvent): Promise<Fields[]> {
+  const { number, revision, part } = happening;
   // After a restore the numbers repeat, but revisions don't. Older events keep the ids they had.
   const isRestored = revision >= firstRestoredRevision(bot.bots.accessCache);
   const serial = number.toString(36) + (isRestored ? `r${revision.toString(36)}` : "");
-  return eventsOf(bot, happening).map((event, at) => ({
+  const all = await eventsOf(bot, happening);
+  const events = part === 0 ? all : all.slice(part - 1, part);
+  return events.map((event, at) => callbackOf(bot, `${serial}${at}`, happening.atMs, event));
+}
+
+/** `serial` is unique among the app's events. */
+export function callbackOf({ caller }: Bot, serial: string, atMs: number, event: Fields): Fields {
+  const { accountId } = caller.identity;
+  const authorization = { team_id: TEAM_ID, user_id: idOf("U", accountId), is_bot: true };
+  return {
     type: "event_callback",
     team_id: TEAM_ID,
     api_app_id: idOf("A", accountId),
-    event_id: `Ev${idOf("A", accountId)}${serial.toUpperCase()}${at}`,
-    event_time: secondsOf(happening.atMs),
+    event_id: `Ev${idOf("A", accountId)}${serial.toUpperCase()}`,
+    event_time: secondsOf(atMs),
     authorizations: [{ ...authorization, enterprise_id: null, is_enterprise_install: false }],
     event,
-  }));
+  };
 }
 
-function eventsOf(bot: Bot, happening: AppEvent): Fields[] {
+async function eventsOf(bot: Bot, happening: AppEvent): Promise<Fields[]> {
   const { kind, post, roomId, actorId, detail } = happening;
   const channel = channelOf(bot, roomId);
   const type = channelTypeOf(bot.bots.accessCache, roomId);
   const ts = tsOf({ id: happening.revision, sentAtMs: happening.atMs });
   const user = idOf("U", actorId);
-  if (post === undefined) {
-    const place = { channel, channel_type: type === "channel" ? "C" : "G", team: TEAM_ID };
-    return [{ type: "member_joined_channel", user, ...place, event_ts: ts }];
-  }
+  if (post === undefined)
+    return [{ type: subscriptionOf(kind), ...(await subjectOf(bot, happening)), event_ts: ts }];
   const { message } = post;
   const place = { channel, channel_type: type, event_ts: ts };
   const change = { type: "message", hidden: true, ts, ...place };
@@ -51,7 +55,10 @@ function eventsOf(bot: Bot, happening: AppEvent): Fields[] {
       return isCalled ? [sent, { ...sent, type: "app_mention", subtype: undefined }] : [sent];
     }
     case "edited": {
-      const previous_message = { ...before, text: textOf(bot, { ...message, body: detail }) };
+      const previous_message = {
+        ...before,
+        text: markupOf(bot, { ...message, body: detail }, post.rooms),
+      };
       const edited = { message: messageOf(bot, post), previous_message };
       return [{ ...change, subtype: "message_changed", ...edited }];
     }
@@ -73,41 +80,29 @@ function eventsOf(bot: Bot, happening: AppEvent): Fields[] {
   }
 }
 
-/** `bot` must be one that only answers, so that the address outlives the app's token. */
-export async function payloadOfInteraction(bot: Bot, interaction: Interaction): Promise<Fields> {
-  const { botId, command, text, action, ...asked } = interaction;
-  const { accountId, roomId, seq } = asked;
-  const name = bot.bots.accessCache.account(accountId)?.username ?? "";
-  const [user, id] = [idOf("U", accountId), channelOf(bot, roomId)];
-  const channel = { id, name: (await findRoom(bot, id))?.name || "directmessage" };
-  const common = {
-    api_app_id: idOf("A", botId),
-    response_url: urlWith(bot, "responses", asked),
-    trigger_id: asked.requestId,
-  };
-  if (command !== "") {
-    return {
-      ...{ command: `/${command}`, text: escaped(text), user_id: user, user_name: name },
-      ...{ channel_id: id, channel_name: channel.name, team_id: TEAM_ID, team_domain: "parley" },
-      ...{ is_enterprise_install: "false", ...common },
-    };
+/** Of an event that is about no message. */
+async function subjectOf(bot: Bot, { kind, roomId, actorId, room }: AppEvent): Promise<Fields> {
+  const { bots, caller } = bot;
+  const [channel, user] = [channelOf(bot, roomId), idOf("U", actorId)];
+  const named = { id: channel, name: room?.name, created: secondsOf(room?.createdAtMs ?? 0) };
+  switch (kind) {
+    case "personCreated": {
+      const seeing = { ...caller, identity: bots.seeingPeople(caller.identity) };
+      const { account } = await bots.call("getAccount", { accountId: actorId }, seeing);
+      return { user: (await usersOf(bot, account ? [account] : []))[0] };
+    }
+    case "roomCreated":
+      return { channel: { ...named, creator: user, is_channel: true } };
+    case "roomRenamed":
+      return { channel: named };
+    case "roomDeleted":
+      return { channel };
+    case "roomArchived":
+    case "roomUnarchived":
+      return { channel, user };
+    default: {
+      const channel_type = channelTypeOf(bots.accessCache, roomId) === "channel" ? "C" : "G";
+      return { user, channel, channel_type, team: TEAM_ID };
+    }
   }
-  const post = seq === 0 ? undefined : await bot.bots.ask(postAt, { roomId, seq }, bot.caller);
-  const message = post && messageOf(bot, post);
-  const { callback_id, ...pressed } = slackActionOf(action);
-  const action_ts = (bot.bots.clock.wallMs() / 1_000).toFixed(6);
-  const who = { user: { id: user, username: name, name, team_id: TEAM_ID }, channel };
-  const click = { ...who, team: { id: TEAM_ID, domain: "parley" }, is_enterprise_install: false };
-  const actions = [{ ...pressed, action_ts }];
-  if (callback_id !== undefined) {
-    const legacy = { callback_id, action_ts, message_ts: message?.ts, original_message: message };
-    return { type: "interactive_message", ...click, ...legacy, actions, ...common };
-  }
-  const container = {
-    type: "message",
-    message_ts: message?.ts,
-    channel_id: id,
-    is_ephemeral: !post,
-  };
-  return { type: "block_actions", ...click, container, message, actions, ...common };
 }

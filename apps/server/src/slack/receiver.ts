@@ -3,15 +3,16 @@ import type { Identity } from "@parley/chat";
 import type { AppReceiver, BotGateway } from "@parley/chat/service";
 import { LIMITS, type ParleyError } from "@parley/protocol";
 import type { Fields } from "@parley/slack/values";
+import { deliveryOfUse } from "./app-uses.ts";
 import type { Bot } from "./call.ts";
-import { payloadOfInteraction, payloadsOfEvent } from "./payloads.ts";
-import { respond } from "./responses.ts";
-
-export type Kind = "events_api" | "slash_commands" | "interactive";
+import { slackErrorOf } from "./errors.ts";
+import { deliveryOf, type Kind } from "./interactions.ts";
+import { payloadsOfEvent } from "./payloads.ts";
 
 export interface Carrier {
   /** Resolves with what the app has said in its acknowledgement. */
   carry(kind: Kind, payload: Fields, retries: number, signal: AbortSignal): Promise<Fields>;
+  probe(signal: AbortSignal): Promise<void>;
   end(error: ParleyError): void;
 }
 
@@ -26,11 +27,11 @@ export function receiverOf(
     const deadlineMs = bots.clock.monotonicMs() + LIMITS.appAnswerMsMax;
     return { bots, origin, caller: { identity, remote: "", deadlineMs } };
   };
-  /** So that a mention's retry doesn't repeat the half that was acknowledged. */
+  /** So that the retry of a mention from before 0.4.0 doesn't repeat its acknowledged half. */
   let acknowledgedId: unknown;
   return {
     async event(event, retries, signal) {
-      const payloads = payloadsOfEvent(bot(), event);
+      const payloads = await payloadsOfEvent(bot(), event);
       const done = payloads.findIndex(({ event_id }) => event_id === acknowledgedId);
       for (const payload of payloads.slice(done + 1)) {
         await to.carry("events_api", payload, retries, signal);
@@ -38,10 +39,20 @@ export function receiverOf(
       }
     },
     async interaction(interaction, signal) {
-      const kind = interaction.command === "" ? "interactive" : "slash_commands";
-      const args = await to.carry(kind, await payloadOfInteraction(bot(), interaction), 0, signal);
-      if (kind === "slash_commands") await respond({ ...bot(), args }, interaction, true);
+      const { use } = interaction;
+      const delivery = use
+        ? deliveryOfUse(bot(), interaction, use)
+        : deliveryOf(bot(), interaction);
+      const { kind, payload, take } = await delivery;
+      const answer = await to.carry(kind, payload, 0, signal);
+      return (await take?.(bot(), answer).catch(refusedAnswer)) ?? {};
     },
+    probe: (signal) => to.probe(signal),
     end: (error) => to.end(error),
   };
+}
+
+/** Admins read this, and the refusal's sentence may name what they must not see. */
+function refusedAnswer(cause: unknown): never {
+  throw new Error(`its answer was refused with ${slackErrorOf(cause).word}`);
 }

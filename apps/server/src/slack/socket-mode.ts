@@ -1,14 +1,16 @@
 // Socket Mode: the app connects to any node, and gets its events there. The address is the only
 // credential, since Slack's clients send an `Origin` and a `Host` that no browser would.
 import { randomUUID } from "node:crypto";
+import { once } from "node:events";
 import type { Caller } from "@parley/chat";
 import type { BotGateway } from "@parley/chat/service";
 import { type Fields, isFields, textOf } from "@parley/slack/values";
 import type { WebSocket } from "ws";
 import { objectIn } from "./arguments.ts";
-import type { Method } from "./call.ts";
+import { method } from "./declare.ts";
 import { idOf } from "./ids.ts";
-import { type Carrier, type Kind, receiverOf } from "./receiver.ts";
+import type { Kind } from "./interactions.ts";
+import { type Carrier, receiverOf } from "./receiver.ts";
 import { redeem, urlWith } from "./tickets.ts";
 
 /** Go's client gives up after 30 s without one. */
@@ -17,10 +19,10 @@ const CLOSE_GRACE_MS = 2_000;
 /** An app that reads nothing is sent no more (P11). */
 const BACKLOG_BYTES_MAX = 4 * 2 ** 20;
 
-export const openConnection: Method = async (call) => {
+export const OPEN_CONNECTION = method("apps.connections.open", {}, async (call) => {
   const since = await call.bots.announceApp(call.caller);
   return { url: urlWith(call, "socket", { since, origin: call.origin }).replace(/^http/, "ws") };
-};
+});
 
 /** Rejects if the ticket is not valid. */
 export async function serveApp(socket: WebSocket, bots: BotGateway, given: string, from: Caller) {
@@ -55,10 +57,15 @@ class SocketCarrier implements Carrier {
     }
     const id = randomUUID();
     const retry = { retry_attempt: retries, retry_reason: retries === 0 ? "" : "timeout" };
-    const envelope = { type, envelope_id: id, accepts_response_payload: type === "slash_commands" };
+    const envelope = { type, envelope_id: id, accepts_response_payload: type !== "events_api" };
     this.#socket.send(JSON.stringify({ ...envelope, ...retry, payload }));
     signal.addEventListener("abort", () => this.#waiting.delete(id));
     return new Promise((resolve) => this.#waiting.set(id, resolve));
+  }
+
+  async probe(signal: AbortSignal): Promise<void> {
+    this.#socket.ping();
+    await once(this.#socket, "pong", { signal });
   }
 
   /** Slack's clients connect again when they are told to disconnect. */

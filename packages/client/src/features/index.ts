@@ -18,6 +18,7 @@ export {
   commandOfLine,
   curlLineFor,
   Ephemerals,
+  hiddenCommands,
   isRoomWebhook,
   listBots,
   webhookPath,

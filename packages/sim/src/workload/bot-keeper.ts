@@ -1,12 +1,17 @@
 // Somebody who has a bot in two private rooms. They write in one. The bot posts in the other, where
 // they only react, because the other checkers account only for what a client has sent.
-import { BotTokenKind, RoomVisibility } from "@parley/protocol";
+import { AppUse, BotTokenKind, type ListAppsResponse, RoomVisibility } from "@parley/protocol";
 import type { Prng } from "../world/prng.ts";
 import type { Visitor } from "./visitor.ts";
 
 const ACCOUNT = { username: "keeper", password: "the password of a keeper" };
 const BOT = "robot";
 const SECRET = "the-secret-of-a-robot-0";
+/** A bot that is made before the upgrade has the strict order anyway. */
+const STRICT_CHANCE = 0.3;
+const SCHEDULE_CHANCE = 0.2;
+const FORM_CHANCE = 0.2;
+const AHEAD_MS_MAX = 3_000;
 
 export interface BotKeeperParts {
   readonly visitor: Visitor;
@@ -15,6 +20,9 @@ export interface BotKeeperParts {
   readonly gapUsMean: number;
   /** Of the instance's owner; empty until there is one. */
   ownerToken(): string;
+  /** By the clock of some node. */
+  dateMs(): number;
+  onListed(listed: ListAppsResponse): void;
   onReady(appToken: string, roomIds: readonly number[]): void;
 }
 
@@ -42,15 +50,31 @@ export class BotKeeper {
       const seq = (await visitor.ask("post", fields, `xoxb-${SECRET}`))?.message?.seq;
       if (seq) await visitor.ask("react", { roomId, seq, emoji: "👍", add: true }, keeper.token);
     };
+    const schedule = async () => {
+      const dueAtMs = Math.floor(this.#parts.dateMs() + random.between(0, AHEAD_MS_MAX));
+      const fields = { roomId, body: "beep later", dueAtMs, requestId: visitor.uuid() };
+      await visitor.ask("schedulePost", fields, `xoxb-${SECRET}`);
+    };
+    const fillInForm = async () => {
+      await visitor.once("runCommand", { roomId: talkId, name: "form" }, keeper.token);
+      const listed = await visitor.ask("listApps", {}, keeper.token);
+      if (listed === undefined) return;
+      this.#parts.onListed(listed);
+      const use = random.pick([AppUse.APP_USE_SUBMIT, AppUse.APP_USE_CLOSE]);
+      for (const { id } of listed.modals)
+        await visitor.ask("useApp", { use, viewId: id }, keeper.token);
+    };
     while (!visitor.isStopped) {
+      if (random.chance(FORM_CHANCE)) await fillInForm();
+      if (random.chance(SCHEDULE_CHANCE)) await schedule();
       await (random.chance(0.5) ? visitor.send(keeper, talkId, "hello") : post());
       await visitor.pause(random.exponential(gapUsMean));
     }
   }
 
   async #createBot(): Promise<void> {
-    const { visitor, ownerToken } = this.#parts;
-    const asOwner = <N extends "createBot" | "createBotToken">(
+    const { visitor, random, ownerToken } = this.#parts;
+    const asOwner = <N extends "createBot" | "createBotToken" | "updateBot">(
       name: N,
       fields: Parameters<typeof visitor.ask<N>>[1],
     ) => {
@@ -60,6 +84,8 @@ export class BotKeeper {
       );
     };
     const botId = (await asOwner("createBot", { name: BOT }))?.account?.id ?? 0;
+    await asOwner("updateBot", { botId, commands: { commands: [{ name: "form", about: "" }] } });
+    if (random.chance(STRICT_CHANCE)) await asOwner("updateBot", { botId, strictOrder: true });
     for (const kind of [BotTokenKind.BOT_TOKEN_KIND_API, BotTokenKind.BOT_TOKEN_KIND_APP]) {
       await asOwner("createBotToken", { botId, kind, secret: SECRET });
     }

@@ -7,6 +7,7 @@ import {
   CardPartKind,
   type CardRow,
   type CardSpan,
+  choiceIn,
   type Ephemeral,
   isRoomWebhook,
 } from "@parley/client/browser";
@@ -28,6 +29,9 @@ import { t } from "./texts.ts";
 /** The message that a click names: a stored one by its `seq`, or an ephemeral one. */
 type Place = { readonly roomId: number; readonly seq?: number; readonly ephemeral?: Ephemeral };
 
+/** With the actions of what was chosen in the card's menus, which each click carries. */
+type Choosing = Place & { readonly chosen: string[]; readonly choose: (all: string[]) => void };
+
 const BUTTON_CLASSES: Readonly<Record<number, string>> = {
   [CardButtonStyle.CARD_BUTTON_STYLE_PRIMARY]: "primary",
   [CardButtonStyle.CARD_BUTTON_STYLE_DANGER]: "danger",
@@ -38,9 +42,11 @@ function each<Item>(items: readonly Item[], draw: (item: Item) => ReactNode): Re
   return createElement(Fragment, null, ...items.map(draw));
 }
 
-export function CardView({ card, botId, ...place }: Place & { card: Card; botId?: number }) {
+export function CardView({ card, botId, ...where }: Place & { card: Card; botId?: number }) {
   const bot = useAccount(botId ?? 0);
   const isWebhook = isRoomWebhook(bot);
+  const [chosen, choose] = useState<string[]>([]);
+  const place = { ...where, chosen, choose };
   return each(card.sections, ({ framed, colour, parts }) => (
     <div
       className={framed ? "bot-card framed" : "bot-card"}
@@ -65,7 +71,7 @@ function withoutActions(part: CardPart): CardPart {
   return { ...part, buttons: part.buttons.map((one) => ({ ...one, action: "", choices: [] })) };
 }
 
-function partOf({ kind, spans, rows, buttons }: CardPart, place: Place): ReactNode {
+function partOf({ kind, spans, rows, buttons }: CardPart, place: Choosing): ReactNode {
   const text = spans.map((span) => span.text).join("");
   const words = each(spans, spanOf);
   switch (kind) {
@@ -148,7 +154,7 @@ function Table({ rows: [head, ...rows] }: { readonly rows: readonly CardRow[] })
   );
 }
 
-function ButtonView({ button, place }: { readonly button: CardButton; readonly place: Place }) {
+function ButtonView({ button, place }: { readonly button: CardButton; readonly place: Choosing }) {
   const { client } = useChat();
   const [isBusy, setIsBusy] = useState(false);
   const menu = useMenu();
@@ -158,6 +164,7 @@ function ButtonView({ button, place }: { readonly button: CardButton; readonly p
     const question = { title, text: more.join("\n"), action: chosen.label };
     if (isBusy || (title !== "" && !(await confirm(question)))) return;
     setIsBusy(true);
+    if (isMenu) place.choose([...place.chosen.filter((it) => it !== chosen.action), chosen.action]);
     await client.call("click", { ...place, action: chosen.action }).catch(toastProblem);
     setIsBusy(false);
   };
@@ -170,7 +177,7 @@ function ButtonView({ button, place }: { readonly button: CardButton; readonly p
   return (
     <>
       <button type="button" className={className} aria-busy={isBusy} {...acts}>
-        {label} {isMenu && <Icon name="chevronDown" />}
+        {choiceIn(button, place.chosen)?.label ?? label} {isMenu && <Icon name="chevronDown" />}
       </button>
       {menu.popup && <MenuPopup label={label} items={items} {...menu.popup} />}
     </>

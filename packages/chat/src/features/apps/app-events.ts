@@ -9,21 +9,37 @@ import { onePer } from "../../collections.ts";
 import { erasedWithAccount, type Feature } from "../../feature.ts";
 import { erasedByAge, erasedWithMessage, SWEPT_ROWS_MAX } from "../../life-cycle.ts";
 import { internalCommand, internalRead, logged } from "../../operation.ts";
+import { scalar } from "../../sql/database.ts";
 import { int, rowId, Table, text } from "../../sql/table.ts";
+import { isPublic } from "../../state/access.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
 import type { ChatState } from "../../state/state.ts";
-import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
+import type { MessageRow, RoomRow } from "../../state/tables.ts";
+import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { revisionsUpTo } from "../shared/epoch-store.ts";
 import { type Post, visiblePost } from "./post-reads.ts";
+import { type AppEventKind, isOfTeam, partsFor } from "./subscriptions.ts";
 
 const PAGE_SIZE = 20;
+/** The single events that one command settles. */
+export const SETTLED_AT_ONCE_MAX = 200;
 /** With each new event, so that a backlog shrinks once it is over a bound. */
 const DROPPED_AT_ONCE = 2;
 
 /** One for each app that listens. Its events are numbered without gaps. */
 const QUEUES = new Table("app_queues", {
   tag: 81,
-  columns: { accountId: rowId, last: int, cursor: int, missed: int },
+  columns: {
+    accountId: rowId,
+    last: int,
+    /** The event after it still waits, unless none does. */
+    cursor: int,
+    missed: int,
+    /** The events after the cursor that no longer wait. */
+    gaps: int,
+    ignored: int,
+  },
+  addedFrom: "gaps",
 });
 type QueueRow = Readonly<typeof QUEUES.blank>;
 
@@ -44,7 +60,10 @@ const EVENTS = new Table("app_events", {
     detail: text,
     atMs: int,
     ageMs: int,
+    /** A mention is two events, 1 and 2, which an app acknowledges apart. 0 = it is all in one. */
+    part: int,
   },
+  addedFrom: "part",
   indexes: { app_events_edits: "(message_id) WHERE kind = 'edited'" },
 });
 type EventRow = Readonly<typeof EVENTS.blank>;
@@ -55,55 +74,77 @@ const FIRST_OVERDUE = QUEUES.where(
    AND e.number = app_queues.cursor + 1) < ? ORDER BY account_id LIMIT 1`,
 );
 const AFTER = EVENTS.where("account_id = ? AND number > ? ORDER BY number LIMIT ?");
+const FIRST = scalar("SELECT number FROM app_events WHERE account_id = ? ORDER BY number LIMIT 1");
 const UP_TO = EVENTS.where("account_id = ? AND number <= ?");
 const EDITS = EVENTS.where("kind = 'edited' AND message_id = ?");
 
 /** The number of each listening app's newest event. */
 export const LAST_APP_EVENTS = new CachedMap<number>("app events");
 
-export type AppEventKind = "sent" | "edited" | "deleted" | "reacted" | "unreacted" | "joined";
-
 export interface AppEvent
-  extends Pick<EventRow, "number" | "revision" | "roomId" | "actorId" | "detail" | "atMs"> {
+  extends Pick<
+    EventRow,
+    "number" | "revision" | "roomId" | "actorId" | "detail" | "atMs" | "part"
+  > {
   readonly kind: AppEventKind;
-  /** In its present form. Undefined for somebody who joined. */
+  /** In its present form. Undefined unless it is about a message. */
   readonly post: Post | undefined;
+  /** As it is now. Only an event about a room itself has it. */
+  readonly room?: Pick<RoomRow, "name" | "createdAtMs">;
 }
 
 /** The bots whose apps listen, ascending. */
 const listenersOf = onePer(({ db }: ChatState) => db.all(ALL_QUEUES).map((it) => it.accountId));
 
-/** Queues the event for the apps of the room's bots. `about` is a message, or has the id 0. */
+/** Queues the event for the apps that subscribe to it. */
 function tellApps(
   context: ApplyContext,
   kind: AppEventKind,
-  about: { readonly roomId: number; readonly id: number },
+  roomId: number,
   actorId: number,
-  detail = "",
+  { message, detail = "" }: { readonly message?: MessageRow; readonly detail?: string } = {},
 ): void {
-  const { state, db } = context;
+  const { state, db, revision, dateMs: atMs, ageMs } = context;
   for (const accountId of listenersOf(state)) {
-    if (state.member(about.roomId, accountId) === undefined) continue;
-    const queue = db.get(QUEUES.byKey, accountId) as QueueRow;
-    const { revision, dateMs: atMs, ageMs } = context;
-    const [number, roomId, messageId] = [queue.last + 1, about.roomId, about.id];
-    const event = { accountId, number, kind, revision, roomId, messageId, actorId, detail };
-    db.insert(EVENTS, { ...event, atMs, ageMs });
-    dropOverdue(context, db.update(QUEUES, queue, { last: number }), DROPPED_AT_ONCE);
-    context.changes.push(LAST_APP_EVENTS.change(accountId, number));
+    const event = { accountId, kind, revision, roomId, messageId: message?.id ?? 0, actorId };
+    for (const part of partsFor(state, accountId, kind, roomId, message)) {
+      const queue = db.get(QUEUES.byKey, accountId) as QueueRow;
+      const number = queue.last + 1;
+      db.insert(EVENTS, { ...event, number, detail, atMs, ageMs, part });
+      dropOverdue(context, db.update(QUEUES, queue, { last: number }), DROPPED_AT_ONCE);
+      context.changes.push(LAST_APP_EVENTS.change(accountId, number));
+    }
   }
 }
 
-function dropOverdue({ db, ageMs }: ApplyContext, queue: QueueRow, countMax: number): void {
+function tellOfRoom(context: ApplyContext, kind: AppEventKind, room: RoomRow, byId: number): void {
+  if (isPublic(room)) tellApps(context, kind, room.id, byId);
+}
+
+/** Deletes events of the queue. Their number is added to `count`. */
+function remove(
+  { db }: ApplyContext,
+  accountId: number,
+  events: readonly EventRow[],
+  count?: "missed" | "ignored",
+): void {
+  if (events.length === 0) return;
+  const queue = db.get(QUEUES.byKey, accountId) as QueueRow;
+  db.delete(EVENTS, events);
+  const cursor = (db.get(FIRST, accountId) ?? queue.last + 1) - 1;
+  const gaps = queue.gaps + events.length - (cursor - queue.cursor);
+  const counted = count && { [count]: queue[count] + events.length };
+  db.update(QUEUES, queue, { cursor, gaps, ...counted });
+}
+
+function dropOverdue(context: ApplyContext, queue: QueueRow, countMax: number): void {
   const dropped: EventRow[] = [];
-  for (const event of db.iterate(AFTER, queue.accountId, queue.cursor, countMax)) {
+  for (const event of context.db.iterate(AFTER, queue.accountId, queue.cursor, countMax)) {
     const isSurplus = queue.last - event.number >= LIMITS.appBacklogEventsMax;
-    if (!isSurplus && ageMs - event.ageMs <= LIMITS.appBacklogMsMax) break;
+    if (!isSurplus && context.ageMs - event.ageMs <= LIMITS.appBacklogMsMax) break;
     dropped.push(event);
   }
-  const { length } = dropped;
-  db.delete(EVENTS, dropped);
-  db.update(QUEUES, queue, { cursor: queue.cursor + length, missed: queue.missed + length });
+  remove(context, queue.accountId, dropped, "missed");
 }
 
 export function startListening(context: ApplyContext, accountId: number): void {
@@ -116,7 +157,7 @@ export function startListening(context: ApplyContext, accountId: number): void {
   }
   // Revisions have far fewer events than this, so an app that listens again gets no number twice.
   const last = revisionsUpTo(state, revision) * LIMITS.deleteSeqsMax;
-  db.insert(QUEUES, { accountId, last, cursor: last, missed: 0 });
+  db.insert(QUEUES, { ...QUEUES.blank, accountId, last, cursor: last });
   listeners.push(accountId);
   listeners.sort((x, y) => x - y);
   changes.push(LAST_APP_EVENTS.change(accountId, last));
@@ -133,11 +174,15 @@ export function stopListening({ state, db, changes }: ApplyContext, accountId: n
 }
 
 export function backlogOf({ db }: Rows, accountId: number) {
-  const { last, cursor, missed } = db.get(QUEUES.byKey, accountId) ?? QUEUES.blank;
-  return { waitingEvents: last - cursor, missedEvents: missed };
+  const { last, cursor, gaps, missed, ignored } = db.get(QUEUES.byKey, accountId) ?? QUEUES.blank;
+  return {
+    waitingEvents: last - cursor - gaps,
+    missedEvents: missed,
+    ignoredEvents: ignored || undefined,
+  };
 }
 
-const NO_ANSWER = { encode: () => ({ finish: () => NO_BYTES }), decode: () => ({}) };
+export const NO_ANSWER = { encode: () => ({ finish: () => NO_BYTES }), decode: () => ({}) };
 
 const connectApp = logged("connectApp", NO_ANSWER, {
   since: STATE_VERSION_0_3_0,
@@ -150,37 +195,56 @@ const connectApp = logged("connectApp", NO_ANSWER, {
 });
 
 const acknowledgeAppEvents = internalCommand("acknowledgeAppEvents", {
-  since: STATE_VERSION_0_3_0,
-  check: ({ botId, number }) => ensure(isId(botId) && isId(number), "An id is out of range."),
-  apply({ db }, { botId, number }) {
+  since: ({ settled, ignored }) =>
+    settled.length + ignored.length > 0 ? STATE_VERSION_0_4_0 : STATE_VERSION_0_3_0,
+  check({ botId, number, settled, ignored }) {
+    const single = [...settled, ...ignored];
+    const named = number === 0 && single.length > 0 ? single : [number, ...single];
+    ensure(isId(botId) && named.every(isId), "An id is out of range.");
+    ensure(single.length <= SETTLED_AT_ONCE_MAX, "Too many events are named.");
+  },
+  apply(context, { botId, number, settled, ignored }) {
+    const { db } = context;
     const queue = db.get(QUEUES.byKey, botId);
-    if (queue === undefined || number <= queue.cursor || number > queue.last) return;
-    db.delete(EVENTS, db.all(UP_TO, botId, number));
-    db.update(QUEUES, queue, { cursor: number });
+    if (queue === undefined || number > queue.last) return;
+    const rowsOf = (numbers: readonly number[]) =>
+      [...new Set(numbers)].flatMap((one) => db.get(EVENTS.byKey, botId, one) ?? []);
+    remove(context, botId, db.all(UP_TO, botId, number));
+    remove(context, botId, rowsOf(settled));
+    remove(context, botId, rowsOf(ignored), "ignored");
   },
 });
 
-/**
- * The next events, without those that the bot may no longer see. The page is complete up to
- * `upToNumber`, which is 0 if nothing waits.
- */
+interface Wanted {
+  readonly accountId: number;
+  readonly afterNumber: number;
+  readonly count?: number;
+}
+
+/** The next events. One that the bot may no longer see has only its number. */
 export const waitingAppEvents = internalRead(
   "waitingAppEvents",
-  (rows, { accountId, afterNumber }: { accountId: number; afterNumber: number }) => {
-    const page = rows.db.all(AFTER, accountId, afterNumber, PAGE_SIZE);
-    const events = page.flatMap((row) => eventOf(rows, row) ?? []);
-    return { events, upToNumber: page.at(-1)?.number ?? 0 };
-  },
+  (rows, { accountId, afterNumber, count = PAGE_SIZE }: Wanted) =>
+    rows.db
+      .all(AFTER, accountId, afterNumber, count)
+      .map((row) => ({ number: row.number, event: eventOf(rows, row) })),
 );
 
 function eventOf(rows: Rows, row: EventRow): AppEvent | undefined {
-  const { accountId, number, revision, roomId, messageId, actorId, detail, atMs } = row;
+  const { accountId, number, revision, roomId, messageId, actorId, detail, atMs, part } = row;
   const kind = row.kind as AppEventKind;
+  const event = { number, kind, revision, roomId, actorId, detail, atMs, part, post: undefined };
+  if (kind === "personCreated") return rows.account(actorId)?.deleted ? undefined : event;
+  if (isOfTeam(kind)) {
+    const room = rows.room(roomId);
+    if (!room || !isPublic(room) || room.deleted !== (kind === "roomDeleted")) return undefined;
+    return { ...event, room: { name: room.name, createdAtMs: room.createdAtMs } };
+  }
   if (!rows.memberRow(roomId, accountId)?.role) return undefined;
   const post = messageId === 0 ? undefined : visiblePost(rows, accountId, messageId);
   if (messageId !== 0 && post === undefined) return undefined;
   if (post?.message.deleted && (kind === "sent" || kind === "edited")) return undefined;
-  return { number, kind, revision, roomId, actorId, detail, atMs, post };
+  return { ...event, post };
 }
 
 export const APP_EVENTS_FEATURE: Feature = {
@@ -203,16 +267,25 @@ export const APP_EVENTS_FEATURE: Feature = {
     if (bot) stopListening(context, id);
   },
   onMessageAction(context, { kind, message, byId, detail }) {
-    tellApps(context, kind, message, byId, detail);
+    tellApps(context, kind, message.roomId, byId, { message, detail: detail ?? "" });
   },
   onMemberJoined(context, { member }) {
-    tellApps(context, "joined", { roomId: member.roomId, id: 0 }, member.accountId);
+    tellApps(context, "joined", member.roomId, member.accountId);
   },
-  onEpochBegun({ db }, { dropOverdue }) {
-    for (const queue of dropOverdue ? db.all(ALL_QUEUES) : []) {
-      const { accountId, last, cursor, missed } = queue;
-      db.delete(EVENTS, db.all(UP_TO, accountId, last));
-      db.update(QUEUES, queue, { cursor: last, missed: missed + last - cursor });
+  onMemberLeft: (context, { roomId, accountId }) => tellApps(context, "left", roomId, accountId),
+  onAccountCreated: (context, { id }) => tellApps(context, "personCreated", 0, id),
+  onRoomCreated: (context, { room, byId }) => tellOfRoom(context, "roomCreated", room, byId),
+  onRoomChanged(context, { room, before, byId }) {
+    if (room.name !== before.name) tellOfRoom(context, "roomRenamed", room, byId);
+  },
+  onRoomArchived(context, { room, byId }) {
+    tellOfRoom(context, room.archived ? "roomArchived" : "roomUnarchived", room, byId);
+  },
+  onRoomDeleted: (context, room) => tellOfRoom(context, "roomDeleted", room, 0),
+  onEpochBegun(context, { dropOverdue }) {
+    const { db } = context;
+    for (const { accountId, last } of dropOverdue ? db.all(ALL_QUEUES) : []) {
+      remove(context, accountId, db.all(UP_TO, accountId, last), "missed");
     }
   },
 };

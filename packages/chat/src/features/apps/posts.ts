@@ -13,6 +13,7 @@ import {
   PostEphemeralResponse,
   PostResponse,
   PostResponseFields,
+  type SchedulePostCommand,
 } from "@parley/protocol";
 import {
   cutToBytes,
@@ -30,7 +31,7 @@ import type { Feature } from "../../feature.ts";
 import { served, write } from "../../operation.ts";
 import { contentHash } from "../../sql/hash.ts";
 import { noRoom } from "../../state/access.ts";
-import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
+import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { checkLine, LINES, type Line, utf8Length } from "../../text.ts";
 import {
   addMessage,
@@ -39,6 +40,7 @@ import {
   type NewMessage,
   rewrite,
   SEND,
+  schedule,
   sentBefore,
   validateBody,
 } from "../messages/index.ts";
@@ -49,7 +51,7 @@ const SENDER: Line = { what: "A card's sender", bytesMax: LIMITS.displayNameByte
 type Content = Pick<PostCommand, "body" | "card">;
 
 const post = write("post", {
-  since: STATE_VERSION_0_3_0,
+  since: ({ replyToSeq }) => (replyToSeq ? STATE_VERSION_0_4_0 : STATE_VERSION_0_3_0),
   isRateLimited: true,
   prepare: (request) => ({ ...request, ...contentOf(request) }),
   normalise(draft) {
@@ -70,6 +72,28 @@ const post = write("post", {
     const message = addMessage(context, account, asMessage(command));
     const field = lengthDelimitedField(PostResponseFields.message, message);
     return joinBytes([field], PostResponseFields.revision, context.revision);
+  },
+});
+
+const schedulePost = write("schedulePost", {
+  since: STATE_VERSION_0_4_0,
+  isRateLimited: true,
+  prepare: (request) => ({ ...request, ...contentOf(request) }),
+  normalise(draft) {
+    SEND.normalise(asScheduled(draft));
+    return draft;
+  },
+  check(command) {
+    SEND.check(asScheduled(command));
+    checkContent(command);
+  },
+  retryKey: ({ dueAtMs, roomId, threadRootSeq, body, card }) => [
+    ...[dueAtMs, roomId, threadRootSeq, body],
+    contentHash([card]),
+  ],
+  apply(context, account, command) {
+    checkBot(account);
+    return schedule(context, account, command.dueAtMs, asScheduled(command));
   },
 });
 
@@ -138,7 +162,7 @@ export function checkMayWrite(node: AskedNode, roomId: number, actor: Actor): vo
   }
 }
 
-function checkBot(account: { readonly bot?: boolean | undefined } | undefined): void {
+export function checkBot(account: { readonly bot?: boolean | undefined } | undefined): void {
   if (!account?.bot) throw denied("Only bots can post. People use Send.");
 }
 
@@ -152,7 +176,12 @@ function contentOf({ body, card }: { body: string; card?: Card | undefined }): C
 }
 
 function asMessage(command: PostCommand): NewMessage {
-  return { ...command, card: orNull(command.card), replyToSeq: 0, afterClientMessageId: "" };
+  const { card, replyToSeq = 0 } = command;
+  return { ...command, card: orNull(card), replyToSeq, afterClientMessageId: "" };
+}
+
+function asScheduled(command: SchedulePostCommand): NewMessage {
+  return asMessage({ ...command, clientMessageId: "#later", clientFileIds: [] });
 }
 
 export function orNull(card: Uint8Array): Uint8Array | null {
@@ -168,13 +197,16 @@ export function checkContent({ card, source }: Pick<PostCommand, "card" | "sourc
   const { postSourceBytesMax: sourceMax } = LIMITS;
   if (utf8Length(source) > sourceMax) throw tooLarge(`A source can be at most ${sourceMax} bytes.`);
   ensure(source.isWellFormed() && !source.includes("\0"), "The source is not valid text.");
-  checkCard(card);
+  checkStoredCard(card);
 }
 
-export function checkCard(bytes: Uint8Array, isLink = isCardUrl): void {
-  const { cardElementsMax: max } = LIMITS;
+export function checkStoredCard(bytes: Uint8Array, isLink = isCardUrl): void {
   checkCardBytes(bytes);
-  const card = decodeUntrusted(Card, bytes, CLIENT_FRAME_BOUNDS);
+  checkCard(decodeUntrusted(Card, bytes, CLIENT_FRAME_BOUNDS), isLink);
+}
+
+export function checkCard(card: Card, isLink = isCardUrl): void {
+  const { cardElementsMax: max } = LIMITS;
   checkLine(SENDER, card.sender, 0);
   if (elementsIn(card) > max) throw tooLarge(`A card can have ${max} elements.`, "message", max);
   for (const { colour } of card.sections) {
@@ -185,4 +217,6 @@ export function checkCard(bytes: Uint8Array, isLink = isCardUrl): void {
   }
 }
 
-export const POSTS_FEATURE: Feature = { operations: [post, updatePost, postEphemeral] };
+export const POSTS_FEATURE: Feature = {
+  operations: [post, schedulePost, updatePost, postEphemeral],
+};

@@ -30,7 +30,7 @@ async function busyChat() {
   await ann.call("createInvite", { roomId, secret: secret("invite") });
   await ann.call("createAccount", { username: "dee", email: "dee@a.org", secret: secret("link") });
   await ann.call("mailLink", { username: "dee" });
-  await bob.say(roomId, "@deploy production");
+  await bob.say(roomId, "deploy production");
   const soon = world.clock.wallMs() + HOUR_MS;
   await bob.call("scheduleMessage", { roomId, body: "soon", dueAtMs: soon });
   await bob.call("scheduleMessage", { roomId, body: "next year", dueAtMs: soon + YEAR_MS / 2 });

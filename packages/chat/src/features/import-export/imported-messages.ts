@@ -43,7 +43,7 @@ import {
 import { authorName } from "../../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
 import { checkLine, LINES } from "../../text.ts";
-import { checkCard, orNull } from "../apps/index.ts";
+import { checkStoredCard, orNull } from "../apps/index.ts";
 import { checkFileIds } from "../files/index.ts";
 import {
   checkBody,
@@ -97,7 +97,8 @@ const importMessages = served("importMessages", async (node, { messages }, calle
     try {
       ensure(node.accessCache.account(message.authorId) !== undefined, NO_AUTHOR);
       // Servers of 0.3.0 refuse a card's link to a message, so none may get into their log.
-      if (message.card.length > 0 && importsAsIn030(node.accessCache)) checkCard(message.card);
+      if (message.card.length > 0 && importsAsIn030(node.accessCache))
+        checkStoredCard(message.card);
       const afterKey = lastKeys.get(roomId) ?? "";
       const command = node.command("importMessage", { message, afterKey }, actor);
       if (message.kind !== EDIT) lastKeys.set(roomId, message.key);
@@ -148,7 +149,7 @@ function checkMessage(message: ImportedMessage): void {
     "A kind or a count is out of range.",
   );
   if (body !== "" || (clientFileIds.length === 0 && !isGone(message))) checkBody(body);
-  if (card.length > 0) checkCard(card, isImportedLink);
+  if (card.length > 0) checkStoredCard(card, isImportedLink);
   if (clientFileIds.length > 0) checkFileIds(clientFileIds);
   ensure(
     mentionIds.length <= LIMITS.mentionsMax && mentionIds.every(isId),

@@ -35,6 +35,13 @@ const LATER: { readonly [N in CallName]?: CoverageName } = {
   setPinning: "pinning-set",
 };
 
+/** These fields came a release after their operation, so each is a feature of its own. */
+const LATER_FIELDS = ["quietDays", "pausedUntilMs"];
+
+function featureOf(name: string, fields: object = {}): string {
+  return [name, ...LATER_FIELDS.filter((field) => field in fields)].join(" with ");
+}
+
 export class StateVersion implements Checker {
   readonly property = PROPERTY;
   readonly #report: Report;
@@ -69,14 +76,15 @@ export class StateVersion implements Checker {
   onOutcome({ kind, invokedAt, client }: Operation, outcome: Outcome, at: number): void {
     const counted = kind.kind === "write" ? LATER[kind.name] : undefined;
     if (counted === undefined || kind.kind !== "write") return;
-    const servedAt = this.#servedAt.get(kind.name) ?? Number.POSITIVE_INFINITY;
+    const feature = featureOf(kind.name, kind.fields);
+    const servedAt = this.#servedAt.get(feature) ?? Number.POSITIVE_INFINITY;
     if (outcome.kind === "written") {
       this.#coverage.add(counted);
-      this.#servedAt.set(kind.name, Math.min(servedAt, at));
+      this.#servedAt.set(feature, Math.min(servedAt, at));
     } else if (outcome.kind === "refused" && outcome.reason === "NOT_YET_SUPPORTED") {
       this.#coverage.add("writes-refused-as-too-new");
       if (invokedAt > servedAt) {
-        this.#violated(`${client} is refused ${kind.name}, after somebody was served it`);
+        this.#violated(`${client} is refused ${feature}, after somebody was served it`);
       }
     }
   }

@@ -10,13 +10,15 @@ import {
   newSecret,
 } from "@parley/client/browser";
 import { useId, useState } from "react";
+import { useIsSurelyUpgraded } from "../../../../releases/0.3.0.ts";
 import { useChat, useRooms } from "../../../../ui/chat-context.ts";
 import { confirm } from "../../../../ui/confirm.tsx";
-import { Choice, Field, Form, type Submit } from "../../../../ui/form.tsx";
-import { isDirect, personName } from "../../../../ui/format.ts";
+import { Choice, Field, Form, type Submit, Switch } from "../../../../ui/form.tsx";
+import { isDirect, momentName, personName } from "../../../../ui/format.ts";
 import type { Run } from "../../../../ui/hooks.ts";
 import { Button, QuietButton, Status } from "../../../../ui/parts.tsx";
 import { PictureChoice } from "../../../identity/own-picture/on-demand/own-picture.tsx";
+import { HiddenCommands, ManifestForm } from "./manifest.tsx";
 import { Adopt, Keep, lastUse, Secret } from "./parts.tsx";
 import { t } from "./texts.ts";
 
@@ -38,7 +40,11 @@ const SCOPES = new Map<BotScope, string>([
   [BotScope.BOT_SCOPE_FILES, t("bot.files")],
   [BotScope.BOT_SCOPE_PEOPLE, t("bot.people")],
   [BotScope.BOT_SCOPE_JOIN, t("bot.join")],
+  [BotScope.BOT_SCOPE_EMAIL, t("bot.email")],
+  [BotScope.BOT_SCOPE_PINS, t("bot.pins")],
+  [BotScope.BOT_SCOPE_ROOMS, t("bot.rooms")],
 ]);
+const DEFAULT_SCOPES = [...SCOPES.keys()].filter((scope) => scope <= BotScope.BOT_SCOPE_JOIN);
 const REVOKING = {
   title: t("bot.revokeQuestion"),
   text: t("bot.revokeText"),
@@ -54,6 +60,7 @@ interface Props {
 export function BotDetails(props: Props) {
   const { bot, account, run } = props;
   const { client } = useChat();
+  const isUpgraded = useIsSurelyUpgraded();
   const rename: Submit = (value) =>
     run(
       () => client.call("updateBot", { botId: account.id, displayName: value("name") }),
@@ -87,6 +94,8 @@ export function BotDetails(props: Props) {
         {bot.roomId === 0 && <NewToken {...props} />}
       </section>
       {bot.roomId === 0 && <App {...props} />}
+      {bot.roomId === 0 && isUpgraded && <ManifestForm account={account} run={run} />}
+      {bot.roomId === 0 && <Deliveries {...props} />}
     </>
   );
 }
@@ -111,12 +120,12 @@ function TokenRow({ token, run }: { readonly token: BotToken; readonly run: Run 
   );
 }
 
-function NewToken({ account, run }: Props) {
+function NewToken({ bot, account, run }: Props) {
   const { client } = useChat();
   const rooms = useRooms().rooms.filter((room) => !isDirect(room));
   const [kind, setKind] = useState<BotTokenKind>(API);
   const [roomId, setRoomId] = useState(rooms[0]?.id ?? 0);
-  const [scopes, setScopes] = useState([...SCOPES.keys()]);
+  const [scopes, setScopes] = useState<BotScope[]>(bot.manifest?.scopes ?? DEFAULT_SCOPES);
   const [made, setMade] = useState<{ label: string; value: string }>();
   const toggle = (scope: BotScope) =>
     setScopes(scopes.includes(scope) ? scopes.filter((one) => one !== scope) : [...scopes, scope]);
@@ -185,18 +194,23 @@ function App({ bot, account: { id: botId }, run }: Props) {
       if (address) setSigningSecret(address.signingSecret);
     }, t("bot.saved"));
   const lines = bot.commands.map(({ name, about }) => `/${name} ${about}`.trim());
-  const { waitingEvents, missedEvents } = bot;
   return (
     <Form onSubmit={save}>
       <section>
         <h3>{t("bot.app")}</h3>
-        <Status text={waitingEvents > 0 ? t("bot.waiting", { count: waitingEvents }) : ""} />
-        <Status text={missedEvents > 0 ? t("bot.missed", { count: missedEvents }) : ""} />
         <label htmlFor={id}>{t("bot.commands")}</label>
-        <textarea id={id} name="commands" rows={3} defaultValue={lines.join("\n")} />
+        <textarea
+          key={lines.join()}
+          id={id}
+          name="commands"
+          rows={3}
+          defaultValue={lines.join("\n")}
+        />
         <small>{t("bot.commandsHint")}</small>
+        <HiddenCommands commands={bot.commands} />
         {bot.requestUrlPaused && <Status text={t("bot.urlPaused", { url: bot.requestUrl })} />}
         <Field
+          key={workingUrl}
           label={t("bot.requestUrl")}
           hint={t("bot.requestUrlHint")}
           name="url"
@@ -209,5 +223,41 @@ function App({ bot, account: { id: botId }, run }: Props) {
       </section>
       {signingSecret !== "" && <Secret label={t("bot.signingSecret")} value={signingSecret} />}
     </Form>
+  );
+}
+
+function Deliveries({ bot, account: { id: botId }, run }: Props) {
+  const { client } = useChat();
+  const { waitingEvents, missedEvents, ignoredEvents = 0, strictOrder = false } = bot;
+  const failures = bot.failures?.failures ?? [];
+  const setOrder = () =>
+    run(() => client.call("updateBot", { botId, strictOrder: !strictOrder }), t("bot.saved"));
+  return (
+    <section>
+      <h3>{t("bot.deliveries")}</h3>
+      <Status text={waitingEvents > 0 ? t("bot.waiting", { count: waitingEvents }) : ""} />
+      <Status text={missedEvents > 0 ? t("bot.missed", { count: missedEvents }) : ""} />
+      <Status text={ignoredEvents > 0 ? t("bot.ignored", { count: ignoredEvents }) : ""} />
+      {useIsSurelyUpgraded() && (
+        <Switch
+          label={t("bot.strict")}
+          hint={t("bot.strictHint")}
+          checked={strictOrder}
+          onChange={setOrder}
+        />
+      )}
+      {failures.length === 0 && <p className="soft">{t("bot.noFailures")}</p>}
+      <ul className="people" aria-label={t("bot.failures")}>
+        {failures.map(({ what, error, atMs }) => (
+          <li key={`${what} ${error}`}>
+            <span className="person">
+              <b>{what}</b>
+              <small>{error}</small>
+            </span>
+            <small>{momentName(atMs, Date.now())}</small>
+          </li>
+        ))}
+      </ul>
+    </section>
   );
 }
