@@ -48,7 +48,7 @@ describe.skipIf(CHROMIUM === undefined)("searching", { timeout: 300_000, concurr
     await expect.poll(() => hits.first().locator("mark").textContent()).toBe("treaty");
     await expect
       .poll(() => hits.first().textContent())
-      .toMatch(/#old papers · Today.*ova which treaty\?/);
+      .toMatch(/#old papers Today.*ova which treaty\?/);
     await hasNoViolations(page);
     await page.keyboard.press("Escape");
     await lookFor(page, "treaty from:@noah");

@@ -90,7 +90,7 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 320_000, concurr
     await field.press("Enter");
     await page.getByText("Hugo Köhler-Dörnberg was added.").waitFor();
     await hugo.send(await stage.enter(hugo, "atelier"), "وصلت الحوامل 😂");
-    const panel = page.getByRole("dialog", { name: "About atelier" });
+    const panel = page.getByRole("dialog", { name: "About #atelier" });
     expect((await boxOf(panel)).left).toBeGreaterThan((await boxOf(composer(page))).right);
     await page.getByLabel("Actions for Hugo").press("Enter");
     await page.locator('[data-danger="true"]', { hasText: "Ban" }).waitFor();
