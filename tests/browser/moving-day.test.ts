@@ -1,5 +1,8 @@
 // An owner who never opens a terminal moves a team in, and corrects a slip on the way.
+import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
@@ -15,7 +18,7 @@ import { delivered } from "./steps/messages.ts";
 import { fillSignUp, openConsole } from "./steps/shell.ts";
 
 const members = ["UANN", "UBEN", "ULEE"];
-const WORKSPACE = {
+const workspace = (fileHost: string) => ({
   "users.json": [
     { id: "UANN", name: "ann" },
     { id: "UBEN", name: "ben" },
@@ -28,10 +31,33 @@ const WORKSPACE = {
     said(2, "I'm looking", { user: "ULEE", thread_ts: ts(1) }),
   ],
   "légal/2020-03-02.json": [
-    said(3, "My draft", { user: "ULEE", files: [{ id: "F1", name: "draft.txt" }] }),
+    said(3, "My draft", {
+      user: "ULEE",
+      files: [
+        { id: "F1", name: "draft.txt" },
+        { id: "F2", name: "signed.txt", url_private: `${fileHost}/signed?t=xoxe-1` },
+        { id: "F3", name: "gone.txt", url_private: `${fileHost}/gone` },
+        {
+          id: "F4",
+          name: "foreign.txt",
+          url_private: `${fileHost.replace("127.0.0.1", "localhost")}/foreign`,
+        },
+      ],
+    }),
   ],
   "__uploads/F1/draft.txt": "bytes",
-};
+});
+
+async function slackFiles() {
+  const asked: string[] = [];
+  const server = createServer(({ url = "" }, answer) => {
+    asked.push(url);
+    answer.writeHead(url === "/gone" ? 404 : 200).end("signed");
+  }).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  onTestFinished(() => void server.close());
+  return { asked, origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
+}
 
 const press = (page: Page, name: string) =>
   page.getByRole("button", { name, exact: true }).last().click();
@@ -43,7 +69,9 @@ test.skipIf(CHROMIUM === undefined)(
     const [stage, mail] = [new Stage(), new MailServer()];
     const folder = mkdtempSync(join(tmpdir(), "parley-move-"));
     process.env.PARLEY_MAIL_PASSWORD = MAIL_PASSWORD;
-    await stage.open(await quietCluster(1, `mail: ${JSON.stringify(await mail.start())}`));
+    const files = await slackFiles();
+    const settings = `mail: ${JSON.stringify(await mail.start())}\nimport: {file_host: "${files.origin}"}`;
+    await stage.open(await quietCluster(1, settings));
     onTestFinished(async () => {
       await stage.browser.close();
       await stage.cluster.destroy();
@@ -70,7 +98,7 @@ test.skipIf(CHROMIUM === undefined)(
     await page.keyboard.press("Escape");
 
     await openConsole(page, "Import from Slack");
-    const zip = await writeZip(join(folder, "slack.zip"), Object.entries(WORKSPACE));
+    const zip = await writeZip(join(folder, "slack.zip"), Object.entries(workspace(files.origin)));
     await page.getByLabel("Choose the zip").setInputFiles({
       name: "cut.zip",
       mimeType: "application/zip",
@@ -92,6 +120,8 @@ test.skipIf(CHROMIUM === undefined)(
     await page.getByText(/Gets the new account .*anne\.lee/).waitFor();
     await press(page, "Start the import");
     await page.getByText("Messages added: 3").waitFor();
+    await page.getByText("their host answers 404").waitFor();
+    await page.getByText("on a host that files are not fetched from").waitFor();
 
     await press(page, "Give history");
     await page.getByLabel("Imported account").fill("anne.lee");
@@ -115,6 +145,11 @@ test.skipIf(CHROMIUM === undefined)(
     await lee.page.keyboard.press("Enter");
     await lee.page.getByRole("link", { name: "légal" }).click();
     await lee.page.locator(".message", { hasText: /ann\.lee.*My draft.*draft\.txt/s }).waitFor();
+    await lee.page.getByRole("button", { name: "Save signed.txt" }).waitFor();
+    const { token } = JSON.parse(await lee.page.evaluate(() => localStorage["parley:sign-in"]));
+    const body = JSON.stringify({ token, url: `${files.origin}/signed` });
+    const refused = await fetch(`${stage.originOf(1)}/imports/file`, { method: "POST", body });
+    expect([refused.status, files.asked]).toEqual([403, ["/signed?t=xoxe-1", "/gone"]]);
 
     await page.getByRole("link", { name: "general" }).click();
     await page.locator(".message", { hasText: "hello" }).waitFor();
@@ -123,6 +158,8 @@ test.skipIf(CHROMIUM === undefined)(
     await page.keyboard.press("Enter");
     await lee.page.getByRole("link", { name: /Inbox/ }).click();
     await lee.page.getByText("Found it").first().waitFor();
-    expect([...ann.complaints, ...lee.complaints]).toEqual([]);
+    // The browser notes the two files that could not be had.
+    const complaints = [...ann.complaints, ...lee.complaints];
+    expect(complaints.filter((one) => !one.includes("422"))).toEqual([]);
   },
 );

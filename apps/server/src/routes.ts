@@ -2,6 +2,7 @@
 import { API_ROUTES } from "./api/routes.ts";
 import type { Route } from "./http/route.ts";
 import { attachment } from "./http/routes/attachment.ts";
+import { importedFile } from "./http/routes/imported-file.ts";
 import { logo } from "./http/routes/logo.ts";
 import { page } from "./http/routes/page.ts";
 import { livez, metrics, readyz, writable } from "./http/routes/probes.ts";
@@ -24,6 +25,7 @@ export const ROUTES = [
   providerLogout,
   logo,
   attachment,
+  importedFile,
   page,
 ] as const;
 

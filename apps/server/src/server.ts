@@ -133,6 +133,8 @@ export class ParleyServer {
       webApp: self.isWitness ? undefined : WebApp.load(),
       signOn,
       warnings,
+      importFileHost: config.importFileHost,
+      isTrial: () => Boolean(this.replica?.view().trial),
     });
 
     this.#node = this.#createNode(options.around?.(peers) ?? peers, signOn, secrets.sealing);

@@ -106,6 +106,8 @@ export interface ClusterConfig {
   readonly appNetworks: Networks;
   /** Private networks whose pages get previews. */
   readonly previewNetworks: Networks;
+  /** An origin that replaces Slack's hosts for an import's files. */
+  readonly importFileHost: string | undefined;
   /** The StatefulSet whose size the membership follows. Undefined: operators change it. */
   readonly statefulSet: string | undefined;
   readonly logLevel: LogLevel;
@@ -339,6 +341,7 @@ function parse(file: string, text: string, options: ParseOptions): ClusterConfig
     ...companyIn(dirname(file), parsed),
     push: pushOf(parsed),
     appNetworks: new Networks(parsed.apps?.allow_networks ?? []),
+    importFileHost: URL.parse(parsed.import?.file_host ?? "")?.origin,
     previewNetworks: new Networks(parsed.link_previews?.allow_networks ?? []),
     statefulSet: parsed.kubernetes?.stateful_set,
     logLevel: parsed.log?.level ?? "info",

@@ -365,6 +365,19 @@ const entries = {
   link_previews: optionalSection({
     allow_networks: about(networks, "Private networks whose pages get previews.", "none"),
   }),
+  import: optionalSection({
+    file_host: about(
+      v.pipe(
+        text("a URL such as https://files.example.org"),
+        v.check(
+          (url) => /^https?:\/\//.test(url) && URL.canParse(url),
+          "expected a URL such as https://files.example.org",
+        ),
+      ),
+      "A mirror from which the page's import fetches files.",
+      "Slack's hosts",
+    ),
+  }),
   log: optionalSection({
     level: about(oneOf(...LOG_LEVELS), "The least severe lines that are logged.", "info"),
   }),

@@ -12,7 +12,7 @@ import { decode } from "../source.ts";
 export const NO_SETTINGS: SharedSettings = { yaml: "", files: [] };
 /** The other sections describe one machine, or can't change while the cluster runs. */
 const SECTIONS =
-  "https sign_on mail files backup push apps link_previews http limits compaction accept_sealing_secret".split(
+  "https sign_on mail files backup push apps link_previews import http limits compaction accept_sealing_secret".split(
     " ",
   );
 const FILE_BYTES_MAX = 32 * 1024;

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ParleyClient } from "@parley/client";
 import { uploadStream } from "@parley/client/files";
+import { download, FOREIGN_HOST, isFileHost } from "@parley/slack/download";
 import type { FileHandling } from "@parley/slack/import";
-import { download, isFileHost } from "./download.ts";
 
 export interface FileFlags {
   readonly files: boolean;
@@ -17,7 +17,7 @@ export function fileHandling(client: ParleyClient, { files, fileHost }: FileFlag
   return {
     obstacleTo(url) {
       if (!files) return "not fetched, because of --no-files";
-      return isFileHost(url, fileHost) ? undefined : "on a host that files are not fetched from";
+      return isFileHost(url, fileHost) ? undefined : FOREIGN_HOST;
     },
     download: (url, isPage) => download(url, fileHost, isPage),
     async upload(file, bytes) {

@@ -6,14 +6,13 @@ export const { english, t } = catalogue({
   "move.title": "Import from Slack",
   "move.about": "Bring your team's people, rooms and messages. You'll see a plan first.",
   "move.how":
-    "In Slack, export your workspace's data and download the zip. Files that only Slack has are brought later, by command. To go on with an import that was interrupted, choose the same zip again.",
+    "In Slack, export your workspace's data and download the zip. Parley fetches the files from Slack. To go on with an import that was interrupted, choose the same zip again.",
   "move.choose": "Choose the zip",
   "move.reading": "Reading the export…",
   "move.noZip": "This isn't a zip, or it's cut short. Download it again.",
   "move.inflated": "This zip unpacks to far more than any real export does.",
   "move.retention":
     "Retention would delete old messages as they arrive. Turn it off under Storage until the import is done.",
-  "move.notFetched": "kept by Slack, from where only the command can fetch them",
   "move.people": "People",
   "move.peopleHint":
     "An existing account gets that person's private history. Leave the account empty for a new one.",

@@ -7,8 +7,9 @@ import {
   ImportRefused,
   isInflated,
   pathInZip,
+  Unavailable,
 } from "@parley/slack/import";
-import { unzipRaw, type ZipEntry } from "unzipit";
+import { unzipRaw } from "unzipit";
 import { t } from "./texts.ts";
 
 /** A file is collected in blobs, which a browser can move to its disk. */
@@ -21,15 +22,15 @@ export async function entriesOf(file: Blob): Promise<Entry[]> {
   const entries = zip.entries.map((entry) => ({
     path: pathInZip(decoder.decode(entry.nameBytes)),
     size: entry.size,
-    open: async () => chunksOf(entry),
+    open: async () => chunksOf(await entry.stream()),
   }));
   if (isInflated(entries, file.size)) throw new ImportRefused(t("move.inflated"));
   return entries;
 }
 
 /** Safari can't iterate over a stream. */
-async function* chunksOf(entry: ZipEntry): AsyncGenerator<Uint8Array> {
-  const reader = (await entry.stream()).getReader();
+async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const reader = stream.getReader();
   try {
     for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value;
   } finally {
@@ -37,10 +38,21 @@ async function* chunksOf(entry: ZipEntry): AsyncGenerator<Uint8Array> {
   }
 }
 
-/** The page may ask no other host for anything, so it brings only the files inside the zip. */
+/** The page may ask no other host for anything, so the node that serves it now does. */
+async function* download(client: ParleyClient, url: URL, isPage: boolean) {
+  await client.online();
+  const body = JSON.stringify({ token: client.token, url, is_html: isPage });
+  const route = new URL("/imports/file", client.state.address || location.origin);
+  const response = await fetch(route, { method: "POST", body });
+  if (!response.ok) throw new Unavailable((await response.json()).error);
+  if (response.body) yield* chunksOf(response.body);
+}
+
 export function fileHandling(client: ParleyClient): FileHandling {
   return {
-    obstacleTo: () => t("move.notFetched"),
+    // The server knows which hosts it asks.
+    obstacleTo: () => undefined,
+    download: (url, isPage) => download(client, url, isPage),
     async upload(file, bytes) {
       const [blobs, chunks]: [Blob[], BlobPart[]] = [[], []];
       let size = 0;

@@ -1,11 +1,17 @@
 // Fetches a file that an export names. Anybody can write an export, so it can't choose the host.
-import { setTimeout as delay } from "node:timers/promises";
-import { Unavailable } from "@parley/slack/import";
+// The command runs this itself. For the page, a server does.
+import { Unavailable } from "./files.ts";
+
+export { Unavailable };
 
 const SLACK = /(^|\.)(slack|slack-gov|slack-files|slack-edge)\.com$/;
 const REQUESTS_MAX = 6;
 const SILENCE_MS_MAX = 30_000;
 const PAUSE_S_MAX = 20;
+
+const delay = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+
+export const FOREIGN_HOST = "on a host that files are not fetched from";
 
 /** `chosen` is an origin, which replaces Slack's. */
 export function isFileHost(url: URL, chosen: string | undefined): boolean {
