@@ -12,7 +12,7 @@ import { home } from "./home.ts";
 const SEEDS = Array.from({ length: IS_SOAK ? 10 : 1 }, (_, at) => SEED + at);
 const STEPS = 160;
 const NAMES = ["bob", "cy", "dee", "eve"];
-const LINK = /\[(link \d+)\]\(\/r\/(\d+)(?:\/(\d+))?[^)]*\)/g;
+const LINK = /\[(link \d+)\]\((?:http:\/\/[^/]+)?\/r\/(\d+)(?:\/(\d+))?[^)]*\)/g;
 
 type Home = Awaited<ReturnType<typeof home>>;
 
@@ -24,11 +24,13 @@ async function live(
   const pick = <Item>(all: readonly Item[]) => all[random(all.length)] as Item;
   const [owner] = people as [ParleyClient];
   const names = ["ann", ...NAMES.slice(0, people.length - 1)];
+  const origin = `http://${owner.state.pages[0]}`;
   const roomIds: number[] = [];
   const sent: { by: ParleyClient; message: Message }[] = [];
   const words = (step: number) => {
     const { roomId = 0, seq = 0 } = pick(sent)?.message ?? {};
-    const link = roomId > 0 ? `[link ${step}](/r/${roomId}${random(4) > 0 ? `/${seq}` : ""})` : "";
+    const path = `${pick(["", origin])}/r/${roomId}${random(4) > 0 ? `/${seq}` : ""}`;
+    const link = roomId > 0 ? `[link ${step}](${path})` : "";
     return `word${step} ${pick(["", `@${pick(NAMES)}`, "**bold**"])} ${pick(["", link])}`.trim();
   };
   const say = async (by: ParleyClient, step: number, roomId: number, more = {}) => {

@@ -16,7 +16,7 @@ const PATIENCE = { deadlineMs: 60_000 };
 const BUCKET_PATIENCE_MS = 20_000;
 const BUCKET_RETRY_MS = 1_000;
 
-type Caller = Pick<ParleyClient, "call">;
+type Caller = Pick<ParleyClient, "call"> & Partial<Pick<ParleyClient, "state">>;
 
 export interface ExportOptions {
   /** The whole chat. Only the instance owner may. */
@@ -118,7 +118,10 @@ export class ChatExport {
 
   async *#entries(outline: Outline): AsyncGenerator<ZipEntry> {
     const { people, rooms } = outline;
-    const records = new Records(outline, this.#options.emojiNames);
+    const records = new Records(outline, this.#options.emojiNames, {
+      rooms: rooms.flatMap(({ room }) => room ?? []),
+      hosts: new Set(this.#client.state?.pages.map((page) => page.replace(/^.*:\/\/|\/$/g, ""))),
+    });
     const listed: { list: string; line: string }[] = [];
     Object.assign(this.counts, { people: people.length, rooms: rooms.length });
     this.#all = rooms.reduce((sum, { room }) => sum + (room?.lastSeq ?? 0), 0);

@@ -4,3 +4,4 @@ export { parseInline, type Syntax, UNSPACED } from "./inline.ts";
 export * from "./mentions.ts";
 export * from "./names.ts";
 export { type Format, formatsIn } from "./outline.ts";
+export { findRoom, ROOM_SIGN, roomKeyOf } from "./room-names.ts";

@@ -12,6 +12,7 @@ import {
   type UserGroup,
 } from "@parley/protocol";
 import { mentionedByName } from "@parley/protocol/text";
+import { type Here, withLinksById } from "./links.ts";
 import { mrkdwnOf } from "./mrkdwn.ts";
 import { type Stamps, tsOf } from "./stamps.ts";
 
@@ -35,6 +36,7 @@ const orNone = <Item>(list: readonly Item[]) => (list.length === 0 ? undefined :
 
 export class Records {
   readonly #origin: string;
+  readonly #here: Here;
   readonly #emojiNames = new Map<string, string>();
   /** Slack's ids. */
   readonly #byId = new Map<number, string>();
@@ -44,7 +46,9 @@ export class Records {
   constructor(
     { origin, people }: { origin: string; people: readonly ExportedPerson[] },
     emojiNames: EmojiNames,
+    here: Here = { rooms: [], hosts: new Set() },
   ) {
+    this.#here = here;
     this.#origin = origin;
     for (const { id, username } of people.flatMap(({ account }) => account ?? [])) {
       this.#byId.set(id, this.#user(id));
@@ -153,6 +157,7 @@ export class Records {
       const id = mentioned.get(key);
       return id === undefined ? undefined : this.#user(id);
     });
+    const linked = message.card ? body : withLinksById(body, message.sentAtMs, this.#here);
     return {
       type: "message",
       // A deleted root has none. Mattermost skips Slack's tombstones, and their threads with them.
@@ -187,7 +192,7 @@ export class Records {
         seq,
         copy_seq: copySeq,
         deleted: message.deleted || undefined,
-        body: text === body ? undefined : body,
+        body: text === linked ? undefined : linked,
         card: message.card,
         reply_to: stamps.of(message.replyToSeq),
         mentions: orNone(message.mentions)?.map((id) => this.#user(id)),

@@ -1,6 +1,6 @@
 // Turns @names and #rooms in a message into links.
 import type { Message, Room } from "@parley/client/browser";
-import { NAMINGS_MAX, namingsIn, whoIs } from "@parley/protocol/text";
+import { findRoom, NAMINGS_MAX, namingsIn, ROOM_SIGN, whoIs } from "@parley/protocol/text";
 import type { Chat } from "../../chat/chat.ts";
 import { useChat, useHealth } from "../../ui/chat-context.ts";
 import { EMOJI_CODE, shownEmoji } from "../../ui/emoji/shown-emoji.tsx";
@@ -11,10 +11,7 @@ import { mentionAt, useGroupNames, useMentioned } from "../../ui/markdown/mentio
 import { linkTo } from "../../ui/route.ts";
 import { PersonLink } from "../people/author.tsx";
 import { publicRooms } from "../rooms/public-rooms.ts";
-import { findRoom } from "./room-names.ts";
 
-/** It does not count inside a word. */
-const ROOM_SIGN = /(?<![\p{LC}\p{N}&/#])#(?=[^\s#])/gu;
 const DIRECTORY_PAUSE_MS = 5_000;
 const FRESH_MS = 60_000;
 

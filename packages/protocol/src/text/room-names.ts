@@ -1,11 +1,14 @@
 // Finds the room that `#name` means, by its current or a former name.
-import { type Room, visibleOnly } from "@parley/client/browser";
-import { foldName } from "@parley/protocol/text";
+import type { Room } from "../generated/messages.ts";
+import { visibleOnly } from "../unseen.ts";
+import { foldName } from "./names.ts";
 
+/** It does not count inside a word. */
+export const ROOM_SIGN = /(?<![\p{LC}\p{N}&/#])#(?=[^\s#])/gu;
 const NAME_CHARACTERS_MAX = 128;
 const WORD_END = /(?<=\S)(?![\p{M}\p{N}\p{LC}_]|-[\p{L}\p{N}])/gu;
 
-const keyOf = (name: string) => foldName(visibleOnly(name)).replaceAll(" ", "-");
+export const roomKeyOf = (name: string) => foldName(visibleOnly(name)).replaceAll(" ", "-");
 
 type Index = Map<string, { readonly room: Room; readonly untilMs: number }[]>;
 const indexes = new WeakMap<readonly Room[], Index>();
@@ -16,7 +19,7 @@ function indexOf(rooms: readonly Room[]): Index {
   for (const room of rooms.filter(({ name }) => name !== "")) {
     const current = { name: room.name, untilMs: Number.MAX_VALUE };
     for (const { name, untilMs } of [...(room.former?.names ?? []), current]) {
-      const key = keyOf(name);
+      const key = roomKeyOf(name);
       index.set(key, [...(index.get(key) ?? []), { room, untilMs }]);
     }
   }
@@ -28,7 +31,7 @@ function indexOf(rooms: readonly Room[]): Index {
 export function findRoom(text: string, lists: readonly (readonly Room[])[], atMs: number) {
   const starts: { readonly key: string; readonly end: number }[] = [];
   for (const { index: end } of text.slice(0, NAME_CHARACTERS_MAX).matchAll(WORD_END)) {
-    const key = keyOf(text.slice(0, end));
+    const key = roomKeyOf(text.slice(0, end));
     // Folding can make a text many times longer, and slow to fold.
     if (key.length > NAME_CHARACTERS_MAX) break;
     starts.push({ key, end });
