@@ -22,7 +22,7 @@ const workspace = (fileHost: string) => ({
   "users.json": [
     { id: "UANN", name: "ann" },
     { id: "UBEN", name: "ben" },
-    { id: "ULEE", name: "lee", profile: { email: "lee@example.org" } },
+    { id: "ULEE", name: "lee", profile: { real_name: "Ann Lee", email: "lee@example.org" } },
   ],
   "channels.json": [{ id: "C1", name: "general", members }],
   "groups.json": [{ id: "G1", name: "légal", members: ["UANN", "ULEE"] }],
@@ -50,13 +50,16 @@ const workspace = (fileHost: string) => ({
 
 async function slackFiles() {
   const asked: string[] = [];
-  const server = createServer(({ url = "" }, answer) => {
+  let release = () => {};
+  const released = new Promise<void>((resolve) => (release = resolve));
+  const server = createServer(async ({ url = "" }, answer) => {
     asked.push(url);
+    await released;
     answer.writeHead(url === "/gone" ? 404 : 200).end("signed");
   }).listen(0, "127.0.0.1");
   await once(server, "listening");
   onTestFinished(() => void server.close());
-  return { asked, origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
+  return { asked, release, origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
 }
 
 const press = (page: Page, name: string) =>
@@ -114,18 +117,37 @@ test.skipIf(CHROMIUM === undefined)(
     await page.getByText('"Ann Lee" is not a username').waitFor();
     expect(await page.getByRole("button", { name: "Start the import" }).isDisabled()).toBe(true);
     await hasNoViolations(page, "the plan");
+    await page.getByText(/Correct the entry of .?Ann Lee \(lee\)/).waitFor();
+    await account.fill("ann");
+    await account.blur();
+    await page.getByText(/gets the private history of .*ann.* and .*Ann Lee/).waitFor();
+    const start = page.getByRole("button", { name: "Start the import" });
+    expect(await start.isDisabled()).toBe(true);
+    await page.getByRole("switch", { name: /same person/ }).check();
+    await expect.poll(() => start.isEnabled()).toBe(true);
     // This slip is a valid name, so only the plan shows it.
     await account.fill("anne.lee");
     await account.blur();
     await page.getByText(/Gets the new account .*anne\.lee/).waitFor();
+    // Until the import ends, a tab that is opened later says that it has not.
+    const other = await page.context().newPage();
     await press(page, "Start the import");
-    await page.getByText("Messages added: 3").waitFor();
+    await expect.poll(() => files.asked).toHaveLength(1);
+    await other.goto(page.url());
+    await other.getByText("Your last import didn't finish").waitFor();
+    await other.close();
+    files.release();
+    await page.getByText("Messages added this time: 3").waitFor();
     await page.getByText("their host answers 404").waitFor();
     await page.getByText("on a host that files are not fetched from").waitFor();
 
     await press(page, "Give history");
-    await page.getByLabel("Imported account").fill("anne.lee");
-    await page.getByLabel("Receiver").fill("ann.lee");
+    await page.getByRole("combobox", { name: "Imported account" }).fill("anne.lee");
+    await page.getByRole("option", { name: /@anne\.lee/ }).click();
+    await page.getByRole("combobox", { name: "Receiver" }).fill("ann.lee");
+    await page.getByRole("option", { name: /@ann\.lee/ }).click();
+    await press(page, "Next");
+    await page.getByText(/conversations of .*Ann Lee.*@anne\.lee/).waitFor();
     await press(page, "Give history");
     await page.getByText(/has the history of/).waitFor();
     await page.keyboard.press("Escape");
@@ -158,6 +180,17 @@ test.skipIf(CHROMIUM === undefined)(
     await page.keyboard.press("Enter");
     await lee.page.getByRole("link", { name: /Inbox/ }).click();
     await lee.page.getByText("Found it").first().waitFor();
+
+    await openConsole(page, "Import from Slack");
+    await press(page, "Download their links");
+    await page.getByText("earlier stop working").waitFor();
+    const again = page.waitForEvent("download");
+    await press(page, "Download their links");
+    await again;
+    await press(page, "Undo imports");
+    await page.getByText(/This removes 3 messages .* 1 room/).waitFor();
+    await press(page, "Undo imports");
+    await page.getByText("The imports were undone").waitFor();
     // The browser notes the two files that could not be had.
     const complaints = [...ann.complaints, ...lee.complaints];
     expect(complaints.filter((one) => !one.includes("422"))).toEqual([]);

@@ -340,12 +340,19 @@ function parse(file: string, text: string, options: ParseOptions): ClusterConfig
     backup: parsed.backup && backupIn(dirname(file), parsed.backup),
     ...companyIn(dirname(file), parsed),
     push: pushOf(parsed),
-    appNetworks: new Networks(parsed.apps?.allow_networks ?? []),
-    importFileHost: URL.parse(parsed.import?.file_host ?? "")?.origin,
-    previewNetworks: new Networks(parsed.link_previews?.allow_networks ?? []),
+    ...reachOf(parsed),
     statefulSet: parsed.kubernetes?.stateful_set,
     logLevel: parsed.log?.level ?? "info",
     warnings,
+  };
+}
+
+/** Which other hosts a server may ask. */
+function reachOf({ apps, link_previews, import: imports }: ConfigFile) {
+  return {
+    appNetworks: new Networks(apps?.allow_networks ?? []),
+    previewNetworks: new Networks(link_previews?.allow_networks ?? []),
+    importFileHost: URL.parse(imports?.file_host ?? "")?.origin,
   };
 }
 

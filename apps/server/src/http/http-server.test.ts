@@ -51,6 +51,7 @@ async function serve(parts: Partial<HttpParts & RouteParts> = {}): Promise<Runni
     proxies: new Networks(LOOPBACK),
     services: () => ({ chat: { openSession } }) as unknown as NodeServices,
     metricsFor: undefined,
+    importFileHost: undefined,
     connectionsMax: 100,
     warnings: new RareWarnings({ warn: tell }, systemClock),
     webApp: webApp as unknown as WebApp,

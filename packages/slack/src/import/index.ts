@@ -26,7 +26,13 @@ import { Rooms } from "./rooms.ts";
 
 export { type Entry, ImportRefused, isInflated, pathInZip } from "./entries.ts";
 export { type FileHandling, Unavailable } from "./files.ts";
-export { isGuest, type MapProblem, type MapRow, type PlannedPerson } from "./plan-people.ts";
+export {
+  isGuest,
+  type MapProblem,
+  type MapRow,
+  type PlannedPerson,
+  sharedAccounts,
+} from "./plan-people.ts";
 export { type PlannedRoom, ROOM_CHOICES, type RoomChoice } from "./plan-rooms.ts";
 export type { Report } from "./report.ts";
 

@@ -44,7 +44,7 @@ export class People {
   }
 
   async addListed(all: readonly PlannedPerson[]): Promise<void> {
-    const add = async ({ id, fields, accountId, account, email }: PlannedPerson) => {
+    const add = async ({ id, fields, accountId, account, displayName, email }: PlannedPerson) => {
       const [profile, own] = [fieldsOf(fields.profile), fieldsOf(fields.parley)];
       const bot = isTrue(fields.is_bot) || id === SLACKBOT;
       const standing = {
@@ -53,7 +53,6 @@ export class People {
         admin: isTrue(own.admin),
         deactivated: isTrue(fields.deleted),
       };
-      const displayName = shortText(profile.real_name || fields.real_name || profile.display_name);
       const person = await this.#add(id, {
         name: account || shortText(fields.name),
         displayName,

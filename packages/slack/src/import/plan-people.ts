@@ -25,6 +25,9 @@ export interface PlannedPerson {
   readonly id: string;
   readonly fields: Fields;
   readonly slackName: string;
+  readonly displayName: string;
+  /** In Slack. */
+  readonly role: "deactivated" | "bot" | "guest" | "owner" | "member";
   /** The account is new, or was found by an earlier import, its address, its name or the map. */
   readonly why: "new" | "imported" | "email" | "username" | "map";
   /** Of the existing account that the person gets; 0 if it is new or `imported`. */
@@ -40,6 +43,26 @@ export interface PlannedPerson {
 export const personKey = (id: string): string => `slack person ${id}`;
 export const isGuest = (person: Fields): boolean =>
   isTrue(person.is_restricted) || isTrue(person.is_ultra_restricted);
+
+function roleOf(person: Fields): PlannedPerson["role"] {
+  if (isTrue(person.deleted)) return "deactivated";
+  if (isTrue(person.is_bot)) return "bot";
+  if (isGuest(person)) return "guest";
+  return isTrue(person.is_primary_owner) ? "owner" : "member";
+}
+
+function displayNameOf({ profile, real_name }: Fields): string {
+  return shortText(fieldsOf(profile).real_name || real_name || fieldsOf(profile).display_name);
+}
+
+/** By username, the people of each account that several of them get. */
+export function sharedAccounts(people: readonly PlannedPerson[]): Map<string, PlannedPerson[]> {
+  const all = new Map<string, PlannedPerson[]>();
+  for (const one of people.filter(({ why }) => why !== "new"))
+    all.set(one.username, [...(all.get(one.username) ?? []), one]);
+  const isShared = (some: PlannedPerson[]) => some.length > 1 && some.some((it) => it.accountId);
+  return new Map([...all].filter(([, some]) => isShared(some)));
+}
 
 export async function proposedPeople(
   people: ReadonlyMap<string, Fields>,
@@ -71,6 +94,8 @@ export async function proposedPeople(
     const found = isByEmail ? "email" : "username";
     return {
       ...{ id, fields, slackName, account, username: account || username },
+      displayName: displayNameOf(fields),
+      role: roleOf(fields),
       why: match.byKey ? "imported" : isMatch ? found : "new",
       accountId: isMatch ? match.id : 0,
       email: emailHolder === "" || emailHolder === account ? email : "",

@@ -37,6 +37,7 @@ export async function undo(
   const { revision, staleMs, ...counts } = await call("previewUndoImports");
   const lines = [
     `To remove: messages ${counts.messages}, rooms ${counts.rooms}, accounts ${counts.accounts}.`,
+    ...counts.roomNames.map((name) => printable(`  #${name}`)),
     `To keep: messages written here ${counts.keptMessages}, rooms ${counts.keptRooms}, accounts ${counts.keptAccounts}.`,
     "Reactions to the imported messages go with them.",
   ];

@@ -11,6 +11,7 @@ import {
   type PlannedPerson,
   type RoomChoice,
   SlackImport,
+  sharedAccounts,
 } from "@parley/slack/import";
 import type { Connected } from "../../connect/connection.ts";
 import { ask, isInteractive } from "../../framework/prompt.ts";
@@ -98,6 +99,7 @@ async function confirmed(plan: Plan, { dryRun, yes, map }: Flags, notes: string[
   const addresses = plan.people.filter(({ why, email }) => why === "new" && email !== "").length;
   const lines = [
     ...matches,
+    ...[...sharedAccounts(plan.people)].map(sharedLine),
     ...(addresses > 0 ? [`New accounts that sign-on finds by their address: ${addresses}.`] : []),
   ];
   if (dryRun || yes || map !== undefined) notes.push(...lines);
@@ -122,6 +124,11 @@ async function confirmed(plan: Plan, { dryRun, yes, map }: Flags, notes: string[
 function matchLine({ id, fields, slackName, username }: PlannedPerson): string {
   const who = `${isGuest(fields) ? "guest " : ""}${slackName} (${id})`;
   return printable(`Slack's ${who} is the existing account ${username}.`);
+}
+
+function sharedLine([username, people]: [string, PlannedPerson[]]): string {
+  const names = people.map(({ slackName }) => slackName).join(", ");
+  return printable(`The account ${username} gets the history of several people: ${names}.`);
 }
 
 function refused(cause: unknown): never {

@@ -8,9 +8,8 @@ import { Icon } from "../icon.tsx";
 import { wordsOf } from "./markdown.tsx";
 import { mentionAt, useMentioned } from "./mentioned.ts";
 
-/** `wordsOf`, with the display names of those mentioned people whom the page knows. */
-export function lineFor(people: People, message: Message): string {
-  const words = wordsOf(message);
+/** Its words, with the display names of those mentioned people whom the page knows. */
+export function lineFor(people: People, message: Message, words = wordsOf(message)): string {
   if (message.mentions.length === 0) return words;
   return [...namingsIn(words)].reduceRight((line, { at, word }) => {
     const { person, length = 0 } = mentionAt(people, message, line.slice(at), word) ?? {};

@@ -170,7 +170,7 @@ test("undoing keeps what people wrote, says so first, and frees the keys", async
   expect(await ann.refusal("undoImports", {})).toBe("PERMISSION_DENIED legal_hold");
   await ann.call("setRetention", { roomId: quiet, hold: false });
   expect(await ann.call("previewUndoImports")).toMatchObject({
-    ...{ messages: 251, rooms: 1, accounts: 2 },
+    ...{ messages: 251, rooms: 1, accounts: 2, roomNames: ["quiet"] },
     ...{ keptMessages: 2, keptRooms: 1, keptAccounts: 1 },
   });
   await undo();

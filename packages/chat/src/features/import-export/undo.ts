@@ -4,7 +4,7 @@ import { denied } from "../../checks.ts";
 import type { Feature } from "../../feature.ts";
 import { read, write } from "../../operation.ts";
 import { query, scalar } from "../../sql/database.ts";
-import { isInUse } from "../../state/access.ts";
+import { isInUse, isPublic } from "../../state/access.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
 import {
   type AccountRow,
@@ -22,6 +22,7 @@ import { BY_OWNER } from "./imports.ts";
 
 /** For one step (P11). */
 const ROWS_MAX = 200;
+const NAMES_MAX = 20;
 /** Begins the client id of an undone message. It sorts before every key, and is none. */
 const UNDONE = `${IMPORTED_MARK}!`;
 const FIRST_KEY = `${IMPORTED_MARK}+`;
@@ -31,7 +32,8 @@ const IS_KEPT = `(NOT ${IS_IMPORTED} OR ${IS_EDITED_HERE})`;
 
 const idsIn = (table: string) =>
   scalar(
-    `SELECT DISTINCT i.id FROM imported i CROSS JOIN ${table} t ON t.id = i.id WHERE i.id > 0`,
+    `SELECT DISTINCT i.id FROM imported i CROSS JOIN ${table} t ON t.id = i.id
+     WHERE i.id > 0 ORDER BY i.id`,
   );
 /** Only for reads: while commands are applied, these tables lag behind the state in memory. */
 const [ROOM_IDS, ACCOUNT_IDS] = [idsIn("rooms"), idsIn("accounts")];
@@ -79,12 +81,15 @@ const previewUndoImports = read("previewUndoImports", {
       keptRooms: 0,
       keptAccounts: 0,
     };
+    const names: string[] = [];
     for (const room of db.all(ROOM_IDS).map((id) => context.room(id))) {
       if (room === undefined || room.deleted) continue;
       const [all = 0, kept = 0] = db.get(COUNTS, room.id) ?? [];
       sum.messages += all - kept;
       sum.keptMessages += kept;
-      sum[roomStays(context, room) ? "keptRooms" : "rooms"] += 1;
+      const stays = roomStays(context, room);
+      sum[stays ? "keptRooms" : "rooms"] += 1;
+      if (!stays && isPublic(room)) names.push(room.name);
     }
     for (const account of db.all(ACCOUNT_IDS).map((id) => context.account(id))) {
       if (account === undefined || account.deleted) continue;
@@ -94,7 +99,7 @@ const previewUndoImports = read("previewUndoImports", {
           : "accounts"
       ] += 1;
     }
-    return { ...sum, heldRooms: db.number(HELD) };
+    return { ...sum, heldRooms: db.number(HELD), roomNames: names.slice(0, NAMES_MAX) };
   },
 });
 

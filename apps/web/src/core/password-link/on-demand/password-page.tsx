@@ -32,8 +32,9 @@ export function PasswordPage({ secret, onSignedIn, onClose }: PasswordPageProps)
     run(() => reset(value("password"), value("email").trim() || undefined));
   if (secondStep) return secondStep;
   const invited = registration?.invitation;
+  const lead = invited ? welcomeOf(invited) : t("passwordLink.lead");
   return (
-    <VisitorForm lead={invited ? welcomeOf(invited) : t("passwordLink.lead")} onSubmit={submit}>
+    <VisitorForm lead={registration ? lead : ""} onSubmit={submit}>
       {invited && (
         <Field
           label={t("passwordLink.username")}

@@ -28,10 +28,12 @@ function roomOption({ id, name }: Pick<Room, "id" | "name">): Option {
 interface PeoplePickerProps {
   readonly initial?: readonly Account[];
   readonly hasGroups?: boolean;
+  readonly label?: string;
+  /** Of the form's field. */
+  readonly name?: string;
 }
 
-/** The form's field `people`. */
-export function PeoplePicker({ initial = [], hasGroups = false }: PeoplePickerProps) {
+export function PeoplePicker({ initial = [], hasGroups = false, ...field }: PeoplePickerProps) {
   const { client } = useChat();
   const find = async (text: string): Promise<Option[]> => {
     const { people } = await client.call("listPeople", { text, pageSize: FOUND_MAX });
@@ -52,6 +54,7 @@ export function PeoplePicker({ initial = [], hasGroups = false }: PeoplePickerPr
     <Picker
       label={label}
       name="people"
+      {...field}
       initial={initial.map((one) => personOption(one))}
       find={find}
     />

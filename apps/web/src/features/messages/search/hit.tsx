@@ -1,16 +1,24 @@
 // One hit in the list, with its matches marked.
 
-import { fileNamesOf, type SearchHit, type SnippetPart, snippetOf } from "@parley/client/browser";
+import {
+  fileNamesOf,
+  type Message,
+  type SearchHit,
+  type SnippetPart,
+  snippetOf,
+} from "@parley/client/browser";
 import { lineOf } from "@parley/protocol/text";
 import { memo } from "react";
 import { Excerpt } from "../../../core/messages/excerpt.tsx";
 import { Icon } from "../../../ui/icon.tsx";
+import { useMentioned } from "../../../ui/markdown/mentioned.ts";
+import { lineFor } from "../../../ui/markdown/summary.tsx";
 
 export const Hit = memo(function Hit({ hit }: { readonly hit: SearchHit }) {
   if (hit.message === undefined) return null;
   return (
     <Excerpt message={hit.message}>
-      <Marked parts={wordsOfHit(hit)} />
+      <Words message={hit.message} parts={wordsOfHit(hit)} />
       {fileNamesOf(hit).map((parts, at) => (
         <bdi key={hit.message?.attachments[at]?.fileId} className="hit-file">
           <Icon name="file" />
@@ -21,7 +29,19 @@ export const Hit = memo(function Hit({ hit }: { readonly hit: SearchHit }) {
   );
 });
 
-function Marked({ parts }: { readonly parts: readonly SnippetPart[] }) {
+interface Parts {
+  readonly parts: readonly SnippetPart[];
+}
+
+/** A name that was matched stays as it was typed. */
+function Words({ message, parts }: Parts & { readonly message: Message }) {
+  const people = useMentioned(message);
+  const named = (part: SnippetPart) =>
+    part.isMatch ? part : { ...part, text: lineFor(people, message, part.text) };
+  return <Marked parts={parts.map(named)} />;
+}
+
+function Marked({ parts }: Parts) {
   return parts.map(({ text, isMatch }, at) =>
     // biome-ignore lint/suspicious/noArrayIndexKey: parts never move
     isMatch ? <mark key={at}>{text}</mark> : <span key={at}>{text}</span>,

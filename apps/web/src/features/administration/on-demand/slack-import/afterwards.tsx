@@ -1,18 +1,22 @@
 // What the owner does after an import: let people in, and correct what went wrong.
 import {
+  type Account,
   inviteWaiting,
   passwordPath,
   type WaitingPerson,
   waitingPeople,
 } from "@parley/client/browser";
 import { useState } from "react";
+import { formatList } from "../../../../text/locale.ts";
 import { problemText } from "../../../../text/problem-text.ts";
 import { useChat } from "../../../../ui/chat-context.ts";
-import { Field } from "../../../../ui/form.tsx";
+import { personName, plainName } from "../../../../ui/format.ts";
 import { useAction, useLoaded } from "../../../../ui/hooks.ts";
 import { Alert, Button, PrimaryButton, Status } from "../../../../ui/parts.tsx";
+import { pickedIn } from "../../../../ui/picker.tsx";
 import { SettingGroup, SettingRow } from "../../../../ui/setting.tsx";
 import { type ScreenProps, useAsk, useEntrance } from "../parts.tsx";
+import { PeoplePicker } from "../pickers.tsx";
 import { t } from "./texts.ts";
 
 const PROBLEMS_SHOWN_MAX = 10;
@@ -21,31 +25,30 @@ export function Afterwards({ run, onUndone }: ScreenProps & { readonly onUndone:
   const { client } = useChat();
   const { value: waiting = [], reload } = useLoaded(() => waitingPeople(client));
   const ask = useAsk(reload);
+  const accountIn = async (picked: string) => {
+    const [username, other] = pickedIn(picked);
+    const { account } = username && !other ? await client.call("getAccount", { username }) : {};
+    return account ?? Promise.reject(new Error(t("move.chooseOne")));
+  };
   const reassign = () =>
     ask({
       title: t("move.reassign"),
-      action: t("move.reassignAction"),
-      isDanger: true,
+      action: t("move.next"),
       fields: (
         <>
-          <Field name="from" label={t("move.from")} required autoCapitalize="none" />
-          <Field name="to" label={t("move.to")} required autoCapitalize="none" />
-          <p>{t("move.reassignWarning")}</p>
+          <PeoplePicker name="from" label={t("move.from")} />
+          <PeoplePicker name="to" label={t("move.to")} />
         </>
       ),
       async submit(value) {
-        const [from = "", to = ""] = ["from", "to"].map((one) =>
-          value(one).trim().replace(/^@/, ""),
-        );
-        const idOf = async (username: string) =>
-          (await client.call("getAccount", { username })).account?.id ?? 0;
-        const request = { accountId: await idOf(from), receiverId: await idOf(to) };
-        while (!(await client.call("reassignImported", request)).done);
-        return <p role="status">{t("move.reassigned", { from, to })}</p>;
+        const [from, to] = [await accountIn(value("from")), await accountIn(value("to"))];
+        return <Reassigning from={from} to={to} onDone={reload} />;
       },
     });
   const undo = async () => {
-    const { messages, rooms, accounts, ...kept } = await client.call("previewUndoImports");
+    const { messages, rooms, accounts, roomNames, ...kept } =
+      await client.call("previewUndoImports");
+    const names = roomNames.map((name) => `#${plainName(name)}`);
     const stays = {
       messages: kept.keptMessages,
       rooms: kept.keptRooms,
@@ -58,7 +61,9 @@ export function Afterwards({ run, onUndone }: ScreenProps & { readonly onUndone:
       fields: (
         <>
           <p>{t("move.undoGoes", { messages, rooms, accounts })}</p>
+          {names.length > 0 && <p>{t("move.undoRooms", { rooms: formatList(names) })}</p>}
           <p>{t("move.undoStays", stays)}</p>
+          <p className="soft">{t("move.undoSlow")}</p>
         </>
       ),
       async submit() {
@@ -78,6 +83,42 @@ export function Afterwards({ run, onUndone }: ScreenProps & { readonly onUndone:
         <Button label={t("move.undoAction")} onClick={() => run(undo)} />
       </SettingRow>
     </SettingGroup>
+  );
+}
+
+interface ReassigningProps {
+  readonly from: Account;
+  readonly to: Account;
+  readonly onDone: () => void;
+}
+
+const fullName = (account: Account) => `${personName(account)} (@${plainName(account.username)})`;
+
+function Reassigning({ from, to, onDone }: ReassigningProps) {
+  const { client } = useChat();
+  const { run, isBusy, problem } = useAction();
+  const [isDone, setDone] = useState(false);
+  const reassign = async () => {
+    const request = { accountId: from.id, receiverId: to.id };
+    while (!(await client.call("reassignImported", request)).done);
+    setDone(true);
+    onDone();
+  };
+  if (isDone)
+    return <p role="status">{t("move.reassigned", { from: from.username, to: to.username })}</p>;
+  return (
+    <div className="fields">
+      <p role="alert">{t("move.reassignWarning", { from: fullName(from), to: fullName(to) })}</p>
+      <Alert text={problem} />
+      <footer className="row-buttons">
+        <Button
+          className="primary danger"
+          label={t("move.reassignAction")}
+          disabled={isBusy}
+          onClick={() => run(reassign)}
+        />
+      </footer>
+    </div>
   );
 }
 
@@ -102,6 +143,14 @@ function Invitations({ waiting }: { readonly waiting: readonly WaitingPerson[] }
       problems: failed.slice(0, PROBLEMS_SHOWN_MAX),
     });
   };
+  const ask = useAsk(() => {});
+  const askForLinks = () =>
+    ask({
+      title: t("move.download"),
+      action: t("move.download"),
+      fields: <p>{t("move.downloadWarning")}</p>,
+      submit: () => invite(false).then(() => undefined),
+    });
   const byLinks = passwordsOff ? t("move.inviteByProvider", { provider }) : t("move.inviteByLinks");
   return (
     <>
@@ -117,11 +166,7 @@ function Invitations({ waiting }: { readonly waiting: readonly WaitingPerson[] }
           />
         )}
         {!passwordsOff && (
-          <Button
-            label={t("move.download")}
-            disabled={isBusy}
-            onClick={() => run(() => invite(false))}
-          />
+          <Button label={t("move.download")} disabled={isBusy} onClick={askForLinks} />
         )}
       </SettingRow>
       <Status text={status} className="setting-row" />

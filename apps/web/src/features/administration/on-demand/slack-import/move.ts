@@ -9,6 +9,7 @@ import {
   type RoomChoice,
   SlackImport,
 } from "@parley/slack/import";
+import { read, write } from "../../../../chat/local-storage.ts";
 import { perChat } from "../../../../chat/per-chat.ts";
 import { problemText } from "../../../../text/problem-text.ts";
 import { t } from "./texts.ts";
@@ -24,6 +25,7 @@ export interface MoveState {
   readonly problem: string;
 }
 
+const UNFINISHED = "parley:unfinished-import";
 const START: MoveState = { step: "choosing", isStale: false, percent: 0, problem: "" };
 const textOf = (cause: unknown) =>
   cause instanceof ImportRefused ? cause.message : problemText(cause);
@@ -42,6 +44,16 @@ export class Move extends ObservableValue<MoveState> {
     super(START);
     this.#client = client;
     this.onClose.push(() => this.stop());
+  }
+
+  /** Whether an import has begun in this browser, and has neither ended nor been undone. */
+  get isUnfinished(): boolean {
+    return read(UNFINISHED) === this.#client.state.clusterId;
+  }
+
+  undone(): void {
+    write(UNFINISHED, undefined);
+    this.reset();
   }
 
   async open(file: Blob): Promise<void> {
@@ -86,7 +98,10 @@ export class Move extends ObservableValue<MoveState> {
     try {
       await this.#checkRetention();
       const options = { files: fileHandling(this.#client), keepMembers, onProgress, signal };
-      this.set({ ...START, step: "done", report: await this.#importer.run(plan, options) });
+      write(UNFINISHED, this.#client.state.clusterId);
+      const report = await this.#importer.run(plan, options);
+      write(UNFINISHED, undefined);
+      this.set({ ...START, step: "done", report });
     } catch (cause) {
       // What it has brought is settled now.
       await this.replan();
@@ -106,7 +121,7 @@ export class Move extends ObservableValue<MoveState> {
     this.#importer = undefined;
     this.rows.clear();
     this.#rooms.clear();
-    this.set(START);
+    this.set({ ...START });
   }
 
   /** After a failure the plan stays stale, until this is called again. */

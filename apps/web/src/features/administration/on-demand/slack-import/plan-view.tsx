@@ -1,7 +1,14 @@
 // The plan of an import, in which the owner says who is who, and which room gets a taken name.
 import { RoomVisibility } from "@parley/client/browser";
-import type { Plan, PlannedPerson, PlannedRoom } from "@parley/slack/import";
+import {
+  type Plan,
+  type PlannedPerson,
+  type PlannedRoom,
+  sharedAccounts,
+} from "@parley/slack/import";
 import { useState } from "react";
+import { formatList } from "../../../../text/locale.ts";
+import { useChat } from "../../../../ui/chat-context.ts";
 import { Choice, Switch } from "../../../../ui/form.tsx";
 import { folded, plainName } from "../../../../ui/format.ts";
 import { Alert, Button, PrimaryButton } from "../../../../ui/parts.tsx";
@@ -17,6 +24,12 @@ const PERSON_TEXTS = {
   username: "move.why.username",
   map: "move.why.map",
 } as const;
+const ROLE_TEXTS = {
+  owner: "move.role.owner",
+  guest: "move.role.guest",
+  bot: "move.role.bot",
+  deactivated: "move.role.deactivated",
+} as const;
 const ROOM_TEXTS = {
   new: "move.room.new",
   imported: "move.room.imported",
@@ -30,6 +43,9 @@ interface PlanProps {
   readonly plan: Plan;
 }
 
+const nameOf = ({ displayName, slackName }: PlannedPerson) =>
+  plainName(displayName ? `${displayName} (${slackName})` : slackName);
+
 export function PlanView({
   move,
   plan,
@@ -37,14 +53,38 @@ export function PlanView({
   problem,
 }: PlanProps & Pick<MoveState, "isStale" | "problem">) {
   const [keepMembers, setKeepMembers] = useState(false);
+  const [confirmed, setConfirmed] = useState<readonly string[]>([]);
+  const shared = [...sharedAccounts(plan.people)].map(([name, people]) =>
+    t("move.shared", { name, people: formatList(people.map(nameOf)) }),
+  );
   const { length: count } = plan.problems;
+  const first = plan.people.find(({ id }) => id === plan.problems[0]?.slackId);
+  const toCorrect = first ? t("move.problems", { name: nameOf(first), others: count - 1 }) : "";
+  const conversations = plan.rooms.filter(({ visibility }) => visibility === DIRECT).length;
+  const [people, rooms] = [plan.people.length, plan.rooms.length - conversations];
   const isLater = plan.rooms.some(
     ({ why, visibility }) => why === "imported" && visibility === PRIVATE,
   );
   return (
     <>
-      <People move={move} plan={plan} />
+      <p>{t("move.summary", { people, rooms, conversations })}</p>
       <Rooms move={move} plan={plan} />
+      <People move={move} plan={plan} />
+      {shared.map((text) => (
+        <div key={text} className="fields">
+          <Alert text={text} />
+          <Switch
+            label={t("move.isOnePerson")}
+            hint={t("move.isOnePersonHint")}
+            checked={confirmed.includes(text)}
+            onChange={({ target }) =>
+              setConfirmed(
+                shared.filter((one) => (one === text ? target.checked : confirmed.includes(one))),
+              )
+            }
+          />
+        </div>
+      ))}
       {isLater && (
         <Switch
           label={t("move.keepMembers")}
@@ -53,14 +93,14 @@ export function PlanView({
           onChange={({ target }) => setKeepMembers(target.checked)}
         />
       )}
-      <Alert text={problem || (count > 0 ? t("move.problems", { count }) : "")} />
+      <Alert text={problem || toCorrect} />
       <div className="row-buttons">
         {isStale && problem !== "" ? (
           <PrimaryButton label={t("app.tryAgain")} onClick={() => move.replan()} />
         ) : (
           <PrimaryButton
             label={t("move.start")}
-            disabled={isStale || count > 0}
+            disabled={isStale || count > 0 || shared.some((one) => !confirmed.includes(one))}
             onClick={() => move.run(keepMembers)}
           />
         )}
@@ -80,13 +120,16 @@ function useListed<Row>(all: readonly Row[], textOf: (row: Row) => string) {
 }
 
 function People({ move, plan }: PlanProps) {
-  // Those who get an existing account come first.
-  const sorted = plan.people.toSorted((x, y) => Number(!x.accountId) - Number(!y.accountId));
-  const list = useListed(sorted, ({ slackName, email }) => `${slackName}/${email}`);
+  const { username: own } = useChat().signIn;
+  // Those who get an existing account come first, and Slack's owner, who is likely to be here.
+  const rank = ({ accountId, role }: PlannedPerson) => Number(!accountId && role !== "owner");
+  const sorted = plan.people.toSorted((x, y) => rank(x) - rank(y));
+  const list = useListed(sorted, (one) => `${nameOf(one)}/${one.email}`);
   const latest = new Map(plan.people.map((one) => [one.id, one]));
   const field = ({ id, slackName: name, why }: PlannedPerson, kind: "account" | "email") => (
     <input
       aria-label={t(kind === "account" ? "move.accountOf" : "move.emailOf", { name })}
+      placeholder={t(kind === "account" ? "move.newAccount" : "move.noEmail")}
       defaultValue={move.rows.get(id)?.[kind]}
       disabled={kind === "account" && why === "imported"}
       autoComplete="off"
@@ -108,17 +151,31 @@ function People({ move, plan }: PlanProps) {
     <>
       <h3>{t("move.people")}</h3>
       <p className="soft">{t("move.peopleHint")}</p>
+      {plan.people.every(({ why, username }) => why === "new" || username !== own) && (
+        <p className="notice">{t("move.findYourself", { name: own })}</p>
+      )}
       <SearchTable
         list={list}
         searchLabel={t("move.findPeople")}
         keyOf={({ id }) => id}
         columns={[
-          { title: t("move.inSlack"), cell: ({ slackName }) => <bdi>{plainName(slackName)}</bdi> },
+          { title: t("move.inSlack"), cell: (one) => <SlackPerson person={one} /> },
           { title: t("move.account"), cell: (one) => field(one, "account") },
           { title: t("move.email"), cell: (one) => field(one, "email") },
           { title: t("move.plan"), cell: outcome },
         ]}
       />
+    </>
+  );
+}
+
+function SlackPerson({ person }: { readonly person: PlannedPerson }) {
+  const { displayName, slackName, role } = person;
+  const marks = [displayName && plainName(slackName), role !== "member" && t(ROLE_TEXTS[role])];
+  return (
+    <>
+      <bdi>{plainName(displayName || slackName)}</bdi>
+      <small>{marks.filter(Boolean).join(" · ")}</small>
     </>
   );
 }
@@ -132,15 +189,23 @@ function Rooms({ move, plan }: PlanProps) {
     const { name, why, taken } = named.find(({ key }) => key === listed.key) ?? listed;
     if (taken === undefined || why === "new" || why === "imported") return t(ROOM_TEXTS[why]);
     return (
-      <Choice
-        label={t("move.taken", { name: `#${plainName(name)}`, count: taken.messages })}
-        value={why}
-        options={taken.choices.map((one) => [one, t(ROOM_TEXTS[one])] as const)}
-        onChange={(choice) => move.choose(name, choice)}
-      />
+      <>
+        <Choice
+          label={t("move.taken", { name: `#${plainName(name)}`, count: taken.messages })}
+          value={why}
+          options={taken.choices.map((one) => [one, t(ROOM_TEXTS[one])] as const)}
+          onChange={(choice) => move.choose(name, choice)}
+        />
+        {why === "merge" && taken.messages > 0 && <small>{t("move.mergeHint")}</small>}
+      </>
     );
   };
-  const count = plan.rooms.length - named.length;
+  const title = ({ name, visibility }: PlannedRoom) => (
+    <>
+      <bdi>#{plainName(name)}</bdi>
+      {visibility === PRIVATE && <small>{t("move.private")}</small>}
+    </>
+  );
   return (
     <>
       <h3>{t("move.rooms")}</h3>
@@ -149,11 +214,10 @@ function Rooms({ move, plan }: PlanProps) {
         searchLabel={t("move.findRooms")}
         keyOf={({ key }) => key}
         columns={[
-          { title: t("move.inSlack"), cell: ({ name }) => <bdi>#{plainName(name)}</bdi> },
+          { title: t("move.inSlack"), cell: title },
           { title: t("move.plan"), cell: outcome },
         ]}
       />
-      {count > 0 && <p className="soft">{t("move.conversations", { count })}</p>}
     </>
   );
 }

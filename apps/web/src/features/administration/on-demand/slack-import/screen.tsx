@@ -3,6 +3,7 @@ import type { Report } from "@parley/slack/import";
 import { formatNumber } from "../../../../text/locale.ts";
 import { useChat } from "../../../../ui/chat-context.ts";
 import { FileButton } from "../../../../ui/form.tsx";
+import { shortMoment } from "../../../../ui/format.ts";
 import { useStore } from "../../../../ui/hooks.ts";
 import { Alert, Button, Status } from "../../../../ui/parts.tsx";
 import { ScreenHeader, type ScreenProps } from "../parts.tsx";
@@ -12,6 +13,13 @@ import { PlanView } from "./plan-view.tsx";
 import { t } from "./texts.ts";
 
 const EXAMPLES_SHOWN = 3;
+/** Nobody misses these, so they come last. */
+const HARMLESS = /^(notices|profile pictures|files that hold no messages)/;
+/** The report names a message by Slack's timestamp. */
+const TIMESTAMP = /\b(\d{10})\.\d{6}\b/;
+
+const dated = (example: string) =>
+  example.replace(TIMESTAMP, (_, seconds) => `(${shortMoment(1000 * seconds)})`);
 
 export function SlackImportScreen({ run }: ScreenProps) {
   const move = moveOf(useChat());
@@ -25,6 +33,7 @@ export function SlackImportScreen({ run }: ScreenProps) {
         {isIdle && (
           <>
             {step === "choosing" && <p>{t("move.how")}</p>}
+            <Alert text={move.isUnfinished ? t("move.unfinished") : ""} />
             <FileButton
               label={t("move.choose")}
               accept=".zip,application/zip"
@@ -39,19 +48,21 @@ export function SlackImportScreen({ run }: ScreenProps) {
           <>
             <Status text={t("move.running")} />
             <progress aria-label={t("move.progress")} value={percent} max={100} />
+            <p className="soft">{t("move.percent", { percent })}</p>
             <div className="row-buttons">
               <Button label={t("move.stop")} onClick={() => move.stop()} />
             </div>
           </>
         )}
       </div>
-      {isIdle && <Afterwards run={run} onUndone={() => move.reset()} />}
+      {isIdle && <Afterwards run={run} onUndone={() => move.undone()} />}
     </>
   );
 }
 
 function ReportView({ report: { counts, done, notes, skipped } }: { readonly report: Report }) {
   const { people, rooms, messages } = counts;
+  const sorted = skipped.toSorted((x, y) => +HARMLESS.test(x.why) - +HARMLESS.test(y.why));
   return (
     <>
       <h3>{t("move.done")}</h3>
@@ -76,12 +87,12 @@ function ReportView({ report: { counts, done, notes, skipped } }: { readonly rep
             </tr>
           </thead>
           <tbody>
-            {skipped.map(({ why, count, examples }) => (
+            {sorted.map(({ why, count, examples }) => (
               <tr key={why}>
                 <td>{why}</td>
                 <td>{formatNumber(count)}</td>
                 <td data-minor>
-                  <small>{examples.slice(0, EXAMPLES_SHOWN).join(", ")}</small>
+                  <small>{examples.slice(0, EXAMPLES_SHOWN).map(dated).join(", ")}</small>
                 </td>
               </tr>
             ))}

@@ -6,20 +6,35 @@ export const { english, t } = catalogue({
   "move.title": "Import from Slack",
   "move.about": "Bring your team's people, rooms and messages. You'll see a plan first.",
   "move.how":
-    "In Slack, export your workspace's data and download the zip. Parley fetches the files from Slack. To go on with an import that was interrupted, choose the same zip again.",
+    "In Slack, export your workspace's data and download the zip. Parley fetches the files from Slack.",
+  "move.unfinished":
+    "Your last import didn't finish. Choose the same zip again, before you invite anybody.",
   "move.choose": "Choose the zip",
   "move.reading": "Reading the export…",
   "move.noZip": "This isn't a zip, or it's cut short. Download it again.",
   "move.inflated": "This zip unpacks to far more than any real export does.",
   "move.retention":
     "Retention would delete old messages as they arrive. Turn it off under Storage until the import is done.",
+  "move.summary":
+    "The export has {people, plural, one {# person} other {# people}}, {rooms, plural, one {# room} other {# rooms}} and {conversations, plural, one {# direct conversation} other {# direct conversations}}. Nothing changes until you start.",
   "move.people": "People",
+  "move.findYourself":
+    "Nobody gets your account yet. If you're in the export, type {name} in your row.",
+  "move.role.owner": "Owner",
+  "move.role.guest": "Guest",
+  "move.role.bot": "Bot",
+  "move.role.deactivated": "Deactivated",
+  "move.shared": "@{name} gets the private history of {people}.",
+  "move.isOnePerson": "They are the same person",
+  "move.isOnePersonHint": "Otherwise, empty the account of whoever is somebody else.",
   "move.peopleHint":
     "An existing account gets that person's private history. Leave the account empty for a new one.",
   "move.findPeople": "Search the export's people",
   "move.inSlack": "In Slack",
   "move.account": "Account",
   "move.accountOf": "Account for {name}",
+  "move.newAccount": "New account",
+  "move.noEmail": "No email address",
   "move.email": "Email address",
   "move.emailOf": "Email address of {name}",
   "move.plan": "Plan",
@@ -30,8 +45,8 @@ export const { english, t } = catalogue({
   "move.why.map": "Is @{name}, as you chose",
   "move.rooms": "Rooms",
   "move.findRooms": "Search the export's rooms",
-  "move.conversations":
-    "{count, plural, one {The export also has # direct conversation.} other {The export also has # direct conversations.}}",
+  "move.private": "Private",
+  "move.mergeHint": "What was written here stays above the older, imported messages.",
   "move.room.new": "New room",
   "move.room.imported": "Here since an earlier import",
   "move.room.merge": "Merge the two rooms",
@@ -42,16 +57,17 @@ export const { english, t } = catalogue({
   "move.keepMembers": "Fill private rooms that have members whom this export doesn't list",
   "move.keepMembersHint": "They would read what was said after they left.",
   "move.problems":
-    "{count, plural, one {Correct # person's entry first.} other {Correct # people's entries first.}}",
+    "{others, plural, =0 {Correct the entry of {name} first.} one {Correct the entries of {name} and # other person first.} other {Correct the entries of {name} and # other people first.}}",
   "move.start": "Start the import",
   "move.running": "Importing. Keep this tab open.",
   "move.progress": "Progress",
+  "move.percent": "{percent}% done",
   "move.stop": "Stop",
   "move.stopped": "The import has stopped. Nothing is lost: start it again to go on from there.",
   "move.done": "The import is done",
   "move.counts":
     "The export has {people, plural, one {# person} other {# people}}, {rooms, plural, one {# room} other {# rooms}} and {messages, plural, one {# message} other {# messages}}.",
-  "move.added": "Messages added: {added}. Updated: {changed}.",
+  "move.added": "Messages added this time: {added}. Updated: {changed}.",
   "move.findRoomsHint":
     "You're only in the rooms that you were in on Slack. Find the others under Rooms.",
   "move.skipped": "Not imported",
@@ -60,18 +76,22 @@ export const { english, t } = catalogue({
   "move.after": "After an import",
   "move.waiting":
     "{count, plural, one {# person has never signed in} other {# people have never signed in}}",
-  "move.inviteByMail": "They get an email. For those without an address, you download links.",
+  "move.inviteByMail":
+    "They get an email. For those without an address, you download links, which replace any earlier ones.",
   "move.inviteByLinks": "You download a link for each of them, which works for 7 days.",
   "move.inviteByProvider": "They need no invitation, and sign in with {provider}.",
   "move.invite": "Invite everybody",
   "move.download": "Download their links",
+  "move.downloadWarning": "Any links that these people got earlier stop working.",
   "move.invited": "Emails queued: {mails}. Links downloaded: {links}.",
   "move.notInvited": "{name} wasn't invited. {problem}",
   "move.reassign": "Give history to another account",
   "move.reassignHint": "For somebody who got the wrong account, as long as nobody has used it.",
   "move.reassignAction": "Give history",
   "move.reassignWarning":
-    "The receiver gets its messages, private rooms and conversations, and is told so. The imported account is deleted.",
+    "{to} gets the messages, private rooms and conversations of {from}, and is told so. The imported account is deleted.",
+  "move.next": "Next",
+  "move.chooseOne": "Choose one person in each field.",
   "move.from": "Imported account",
   "move.to": "Receiver",
   "move.reassigned": "@{to} has the history of @{from}.",
@@ -80,6 +100,8 @@ export const { english, t } = catalogue({
   "move.undoAction": "Undo imports",
   "move.undoGoes":
     "This removes {messages, plural, one {# message} other {# messages}} with their reactions, {rooms, plural, one {# room} other {# rooms}} and {accounts, plural, one {# account} other {# accounts}}.",
+  "move.undoRooms": "The rooms include {rooms}. A room goes even if it was here before the import.",
+  "move.undoSlow": "A long history takes several minutes. Keep this tab open.",
   "move.undoStays":
     "It keeps {messages, plural, one {# message} other {# messages}} written here, {rooms, plural, one {# room} other {# rooms}} and {accounts, plural, one {# account} other {# accounts}}.",
   "move.undone": "The imports were undone.",
