@@ -52,6 +52,7 @@ async function serve(parts: Partial<HttpParts & RouteParts> = {}): Promise<Runni
     services: () => ({ chat: { openSession } }) as unknown as NodeServices,
     metricsFor: undefined,
     importFileHost: undefined,
+    isTrial: () => false,
     connectionsMax: 100,
     warnings: new RareWarnings({ warn: tell }, systemClock),
     webApp: webApp as unknown as WebApp,

@@ -59,7 +59,7 @@ export function PlanView({
   );
   const { length: count } = plan.problems;
   const first = plan.people.find(({ id }) => id === plan.problems[0]?.slackId);
-  const toCorrect = first ? t("move.problems", { name: nameOf(first), others: count - 1 }) : "";
+  const toCorrect = first ? t("move.problems", { name: nameOf(first) }) : "";
   const conversations = plan.rooms.filter(({ visibility }) => visibility === DIRECT).length;
   const [people, rooms] = [plan.people.length, plan.rooms.length - conversations];
   const isLater = plan.rooms.some(

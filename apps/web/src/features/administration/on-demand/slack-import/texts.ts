@@ -56,8 +56,7 @@ export const { english, t } = catalogue({
     "{count, plural, one {{name} is here, with # message} other {{name} is here, with # messages}}",
   "move.keepMembers": "Fill private rooms that have members whom this export doesn't list",
   "move.keepMembersHint": "They would read what was said after they left.",
-  "move.problems":
-    "{others, plural, =0 {Correct the entry of {name} first.} one {Correct the entries of {name} and # other person first.} other {Correct the entries of {name} and # other people first.}}",
+  "move.problems": "Correct the entry of {name} first.",
   "move.start": "Start the import",
   "move.running": "Importing. Keep this tab open.",
   "move.progress": "Progress",
