@@ -1,6 +1,7 @@
 // Drafts, modelled from the log. A save counts only if it was made from the stored draft, so that
 // no device overwrites words that it has not seen. Each list must match the model at its revision.
 import type { AppliedBatch, CommittedEntry } from "@parley/chat";
+import { SaveDraftResponse } from "@parley/protocol";
 import type { Coverage } from "../../coverage.ts";
 import type { Answer, Checker, Report } from "../../observer.ts";
 import { FirstApplied } from "../shared/first-applied.ts";
@@ -33,6 +34,8 @@ export class Drafts implements Checker {
         }
       }
       if (command.op?.$case !== "saveDraft" || outcome.kind !== "ok") continue;
+      // A retry gets the first answer again, and saves nothing.
+      if (SaveDraftResponse.decode(outcome.response).revision < index) continue;
       const { roomId, threadRootSeq, text, baseRevision } = command.op.value;
       const key = `${command.accountId} ${roomId} ${threadRootSeq}`;
       const isCurrent = baseRevision === (this.#drafts.at(key, index)?.revision ?? 0);

@@ -10,7 +10,6 @@ import { useOpenDialog } from "../../../ui/open-dialog.ts";
 import { retryImport } from "../../../ui/retry-import.ts";
 import { appsOf } from "./state.ts";
 import { t } from "./texts.ts";
-import "./entry.css";
 
 export const additions: LaterAdditions = {
   background: [{ rank: 90, View: OpenModals }],

@@ -1,5 +1,6 @@
 // Forwards a message to another room.
 import type { Feature } from "../../../core/feature.ts";
+import "./forward.css";
 
 export const forward: Feature = {
   later: () => import("./later.tsx"),

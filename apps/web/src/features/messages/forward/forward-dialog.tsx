@@ -21,7 +21,6 @@ import { toast } from "../../../ui/toast.tsx";
 import { useTyped } from "../../../ui/typed.tsx";
 import { COMMENT_BYTES_MAX, forward } from "./forward.ts";
 import { t } from "./texts.ts";
-import "./forward.css";
 
 type ForwardProps = Closable & { readonly message: Message };
 
