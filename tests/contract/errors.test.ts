@@ -346,6 +346,10 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     await world.register(`ci-${world.log.lastIndex + 2}`);
     await root("createWebhook", { roomId, name: "CI", secret: SECRET });
   },
+  async "a sidebar has all the sections it may"() {
+    const { root } = await smallWorld();
+    await withLimitsReached(() => root("saveSection", { name: "Work" }));
+  },
   async "emoji are somebody else's, or too many"() {
     const { asRoot, root, ann } = await smallWorld();
     const ship = { name: "ship", data: png(8) };

@@ -8,7 +8,7 @@ const NAME: Line = {
   subject: "name",
   bytesMax: LIMITS.sectionNameBytesMax,
 };
-const { sectionsPerAccountMax: SECTIONS_MAX, roomsPerSectionMax: ROOMS_MAX } = LIMITS;
+const { roomsPerSectionMax: ROOMS_MAX } = LIMITS;
 const FULL = `A section holds at most ${ROOMS_MAX} rooms.`;
 
 export function cleanSection(change: SaveSectionRequest): SaveSectionRequest {
@@ -34,8 +34,9 @@ export function withSection(
   isMember: (roomId: number) => boolean,
 ): SidebarSection[] {
   const isNew = change.sectionId === 0;
-  if (isNew && sections.length >= SECTIONS_MAX) {
-    throw limitReached(`You can have at most ${SECTIONS_MAX} sections.`, "sections", SECTIONS_MAX);
+  const { sectionsPerAccountMax: max } = LIMITS;
+  if (isNew && sections.length >= max) {
+    throw limitReached(`You can have at most ${max} sections.`, "sections", max);
   }
   const all = isNew ? [...sections, { id, name: "", folded: false, roomIds: [] }] : sections;
   const before = all.find((one) => one.id === id);
