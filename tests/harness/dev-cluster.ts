@@ -84,9 +84,14 @@ export class DevCluster {
     return this.dataNodes.map((node) => node.grpc);
   }
 
-  /** The last lines that the supervisor printed, for messages of failed tests. */
+  /** What the supervisor has printed. */
+  get output(): string {
+    return this.#supervisor?.output ?? "";
+  }
+
+  /** Its last lines, for messages of failed tests. */
   get tail(): string {
-    return (this.#supervisor?.output ?? "").split("\n").slice(-40).join("\n");
+    return this.output.split("\n").slice(-40).join("\n");
   }
 
   /** `kill -9`, from outside. */

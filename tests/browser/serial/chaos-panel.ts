@@ -8,7 +8,7 @@ import { openCluster, servingNode } from "../steps/shell.ts";
 import { stage } from "./stage.ts";
 
 async function panelOf(cluster: DevCluster): Promise<string> {
-  const found = () => /http:\/\/127\.0\.0\.1:\d+\/[\w-]{20,}\//.exec(cluster.tail)?.[0];
+  const found = () => /http:\/\/127\.0\.0\.1:\d+\/[\w-]{20,}\//.exec(cluster.output)?.[0];
   await until(() => found() !== undefined, "the panel's link");
   return found() ?? "";
 }
