@@ -23,6 +23,7 @@ const MATRIX = {
   "POST /v1/:service/:operation": "401 403 403 200 200",
   "GET /v1/events": "401 200 200 200 200",
   "GET /v1/openapi.json": "200",
+  "POST /imports/file": "401 403 403 403 422",
   "POST /hooks/:secret": "404",
   "POST /api/:method": "refused",
   "GET /api/:method": "refused",
@@ -71,11 +72,8 @@ test("a person's token opens only the API, as far as their role goes", async () 
           "content-type": "application/json",
           ...(token && { authorization: `Bearer ${token}` }),
         };
-        const answer = await fetch(url, {
-          method,
-          headers,
-          body: method === "GET" ? null : '{"text":"x"}',
-        });
+        const body = JSON.stringify(path === "/imports/file" ? { token } : { text: "x" });
+        const answer = await fetch(url, { method, headers, body: method === "GET" ? null : body });
         // Slack's API refuses with 200.
         if (path.startsWith("/api/"))
           return /"error":"\w*(auth|token)/.test(await answer.text()) ? "refused" : "answered";
