@@ -32,10 +32,12 @@ export function lookUpTests(scene: Scene): void {
 
   test("P12: only a token with the scope email sees or finds an address", async () => {
     const { ann, server } = scene;
-    const { web, webThatMay } = await withBot(ann, server.http);
+    const { web, webThatMay, applyManifest } = await withBot(ann, server.http);
     const email = "eve@example.org";
     await ann.call("createAccount", { username: "eve", email, secret: newSecret() });
     expect(JSON.stringify(await web.users.list({}))).not.toContain(email);
+    expect(await wordOf(web.users.lookupByEmail({ email }))).toBe("users_not_found");
+    await applyManifest({});
     expect(await wordOf(web.users.lookupByEmail({ email }))).toBe("missing_scope");
     const { users } = await webThatMay(PEOPLE, EMAIL);
     const { user } = await users.lookupByEmail({ email: "Eve@Example.org" });

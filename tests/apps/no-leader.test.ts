@@ -1,4 +1,5 @@
 // What a sender is promised when nodes fail, with three real servers.
+import { WebClient } from "@slack/web-api";
 import { expect, onTestFinished, test } from "vitest";
 import { statusOf } from "../harness/status.ts";
 import { IDS, ThreeServers } from "../harness/three-servers.ts";
@@ -32,4 +33,38 @@ test("without a leader a post gets 503 and is not stored; with a key it is store
   await three.startReady([2, 3]);
   for (const id of IDS) await expect.poll(() => keyed(id)).toBe("200 ok");
   expect((await history()).map(({ body }) => body)).toEqual(["once"]);
+});
+
+test("a streamed answer is whole, although its pieces go to all nodes and the leader dies", {
+  tags: "slow",
+}, async () => {
+  const three = await ThreeServers.prepare();
+  onTestFinished(() => three.close());
+  await three.startReady();
+  const ann = await signedUp(
+    IDS.map((id) => three.grpc(id)),
+    "ann",
+  );
+  onTestFinished(() => ann.close());
+  const { token, web, roomName } = await withBot(ann, `http://${three.http(1)}`);
+  const { channel = "", ts: thread_ts = "" } = await web.chat.postMessage({
+    channel: roomName,
+    text: "Count",
+  });
+  const { ts = "" } = await web.chat.startStream({ channel, thread_ts });
+  let running = [...IDS];
+  const at = (turn: number) =>
+    new WebClient(token, {
+      slackApiUrl: `http://${three.http(running[turn % running.length] ?? 1)}/api/`,
+      retryConfig: { retries: 10, minTimeout: 100 },
+    });
+  const words = Array.from({ length: 300 }, (_, turn) => ` ${turn}`);
+  for (const [turn, markdown_text] of words.entries()) {
+    await at(turn).chat.appendStream({ channel, ts, markdown_text });
+    if (turn !== 150) continue;
+    const leaderId = (await statusOf(three.grpc(1)))?.leaderId as (typeof IDS)[number];
+    running = running.filter((id) => id !== leaderId);
+    await three.servers[leaderId].kill();
+  }
+  expect((await at(0).chat.stopStream({ channel, ts })).message?.text).toBe(words.join(""));
 });

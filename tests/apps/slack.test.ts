@@ -3,10 +3,12 @@
 import { afterAll, beforeAll, describe, expect } from "vitest";
 import { startServer } from "../harness/running-server.ts";
 import { appTests } from "./apps.ts";
+import { assistantTests } from "./assistants.ts";
 import { clickTests } from "./clicks.ts";
 import { lookUpTests } from "./look-ups.ts";
 import { manifestTests } from "./manifests.ts";
 import { messageTests } from "./messages.ts";
+import { oauthTests } from "./oauth.ts";
 import { roomTests } from "./rooms.ts";
 import type { Scene } from "./scene.ts";
 import { viewTests } from "./views.ts";
@@ -42,3 +44,5 @@ describe("look-ups", () => lookUpTests(scene));
 describe("manifests", () => manifestTests(scene));
 describe("views", () => viewTests(scene));
 describe("rooms", () => roomTests(scene));
+describe("assistants", () => assistantTests(scene));
+describe("OAuth", () => oauthTests(scene));

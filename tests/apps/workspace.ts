@@ -99,6 +99,11 @@ export function wordOf(call: Promise<unknown>): Promise<string> {
 
 export const plain = (text: string) => ({ type: "plain_text" as const, text });
 
+export const ASSISTANT = {
+  features: { assistant_view: {} },
+  settings: { event_subscriptions: { bot_events: ["message.im"] } },
+};
+
 export const APPROVAL = {
   text: "Deploy?",
   blocks: [

@@ -6,4 +6,5 @@ describe("one by one", { concurrent: true }, async () => {
   await import("./serial/web-app.ts");
   await import("./serial/cluster-view.ts");
   await import("./serial/app-views.ts");
+  await import("./serial/app-installs.ts");
 });

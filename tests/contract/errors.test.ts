@@ -277,6 +277,9 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     const shortcuts = [{ id: "go", name: "Go", about: "", ofMessages: false }];
     await asRoot("updateBot", { botId, manifest: messageOf(AppManifest, { shortcuts }) });
     const [asBot, bot] = [by({ token: `xoxb-${SECRET}` }), tries({ token: `xoxb-${SECRET}` })];
+    await root("authorizeApp", { botId });
+    await root("authorizeApp", { botId: UNKNOWN });
+    await bot("authorizeApp", { botId });
     const shortcut = { use: 2 as const, botId, shortcutId: "go" };
     await root("useApp", shortcut);
     let trigger = "";
@@ -323,6 +326,8 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     await asBot("joinRoom", { roomId });
     await postIn(roomId, { threadRootSeq: UNKNOWN, seq: UNKNOWN });
     await postIn(roomId, { clientFileIds: ["unknown"] });
+    const own = await asBot("post", { roomId, body: "own", clientMessageId: "own" });
+    await bot("updatePost", { roomId, seq: own.message?.seq ?? 0, body: "b", version: 1 });
     const card = messageOf(Card, { sections: [{ framed: false, colour: "", parts: [BUTTONS] }] });
     const soon = { roomId, body: "a", dueAtMs: Math.floor(world.clock.wallMs()) + 1e9 };
     await withLimitsReached(() => bot("schedulePost", soon));

@@ -467,7 +467,14 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     content: fc.constant(new Uint8Array()),
   }),
   op1("closeView", { viewId: laterId, all: fc.boolean() }),
-  op1("updatePost", { roomId, seq, body: text("boop"), card, source: text("", "{}") }),
+  op1("updatePost", {
+    roomId,
+    seq,
+    body: text("boop"),
+    card,
+    source: text("", "{}"),
+    version: fc.constantFrom(undefined, 0, 1),
+  }),
   op1("setLinkPreviews", { enabled: fc.boolean(), requestId: fc.constant("") }),
   op1("removeLinkPreviews", { roomId, seq, requestId: fc.constant("") }),
   op1("addLinkPicture", {

@@ -16,6 +16,11 @@ const {
   CARD_PART_KIND_DIVIDER: DIVIDER,
 } = CardPartKind;
 const TABLE_ROWS_MAX = 200;
+const TASK_MARKS = new Map<unknown, string>([
+  ["in_progress", "◐"],
+  ["complete", "✓"],
+  ["error", "✕"],
+]);
 
 /** The blocks as apps read them back. Slack gives each an id, and clicks name it. */
 export function cleanBlocks(given: unknown, prefix = "b"): Fields[] {
@@ -55,6 +60,15 @@ function partsOfBlock(draft: Draft, block: Fields): CardPart[] {
     }
     case "actions":
       return partsOfButtons(draft, block.elements, place);
+    case "context_actions":
+      return partsOfButtons(draft, draft.list(block.elements).flatMap(feedbackOf), place);
+    case "plan":
+      return [
+        ...partOf(HEADING, lineOf(draft, block.title)),
+        ...draft.list(block.tasks).flatMap((task) => taskOf(draft, task)),
+      ];
+    case "task_card":
+      return taskOf(draft, block);
     case "input":
       return [...partsOfText(draft, block.label), ...partsOfButtons(draft, block.element, place)];
     case "divider":
@@ -73,6 +87,26 @@ function partsOfBlock(draft: Draft, block: Fields): CardPart[] {
       return [...wordsWithin(draft, block), ...partOf(NOTE, [span(note, { italic: true })])];
     }
   }
+}
+
+/** One element holds the two buttons with which people rate an answer. */
+function feedbackOf(element: Fields): Fields[] {
+  if (element.type !== "feedback_buttons") return [element];
+  const { positive_button: good, negative_button: bad } = element;
+  return [good, bad].map((button) => ({ ...element, ...fieldsOf(button) }));
+}
+
+/** A step of an assistant's work. */
+function taskOf(draft: Draft, { title, status, details, output, sources }: Fields): CardPart[] {
+  const links = draft
+    .list(sources)
+    .map(({ text, url }) => [span(draft.text(text ?? url), { url: urlOf(url) })]);
+  const noteOf = (given: unknown) =>
+    isFields(given) ? spansIn(draft, given) : lineOf(draft, textOf(given).trim());
+  return [
+    ...partOf(TEXT, [span(`${TASK_MARKS.get(status) ?? "○"} `), ...lineOf(draft, title)]),
+    ...[noteOf(details), noteOf(output), separated(links)].flatMap((note) => partOf(NOTE, note)),
+  ];
 }
 
 /** Of a text object. A bare string counts as markup. */

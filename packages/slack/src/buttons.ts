@@ -10,6 +10,7 @@ export const STYLES = new Map<unknown, CardButtonStyle>([
   ["primary", CardButtonStyle.CARD_BUTTON_STYLE_PRIMARY],
   ["danger", CardButtonStyle.CARD_BUTTON_STYLE_DANGER],
 ]);
+const BUTTONS = ["button", "feedback_buttons", "icon_button"];
 const MENUS = ["static_select", "overflow", "radio_buttons", "select"];
 
 /** `place` is the `block_id` of a block's elements, or the `callback_id` of an attachment's. */
@@ -34,7 +35,7 @@ function buttonOf(draft: Draft, element: Fields, place: Fields, at: number): Car
   const groups = draft.list(element.option_groups).map(({ options }) => options);
   const choices = [element.options, ...groups].flatMap((options) => draft.list(options));
   const value = draft.text(element.value);
-  const isPressed = type === "button" && url === "";
+  const isPressed = BUTTONS.includes(type) && url === "";
   return {
     label: label || (choices.length > 0 ? menuLabel : draft.text(type).replaceAll("_", " ")),
     url,

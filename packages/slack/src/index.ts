@@ -4,6 +4,7 @@
 export { cleanAttachments, sectionsOfAttachment } from "./attachments.ts";
 export { cleanBlocks, partsOfBlocks } from "./blocks.ts";
 export { slackActionOf } from "./buttons.ts";
+export { CHUNK_TYPES, withChunks } from "./chunks.ts";
 export { Draft, type Names, NO_NAMES, partOf, span, urlOf } from "./draft.ts";
 export { emojiNamed, nameOfEmoji, withEmojiNames } from "./emoji.ts";
 export { escaped, mrkdwnWith } from "./export/mrkdwn.ts";

@@ -28,7 +28,7 @@ const {
 /** Slack's scopes, and those of Parley's that their methods need. */
 const SCOPES: readonly (readonly [names: string, needed: readonly BotScope[]])[] = [
   ["commands app_mentions:read team:read emoji:read", []],
-  ["chat:write chat:write.customize im:write mpim:write", [WRITE]],
+  ["chat:write chat:write.customize im:write mpim:write assistant:write", [WRITE]],
   ["chat:write.public channels:join", [JOIN]],
   ["channels:history groups:history im:history mpim:history reactions:read files:read", [READ]],
   ["channels:read", [PEOPLE, JOIN]],
@@ -42,7 +42,14 @@ const SCOPES: readonly (readonly [names: string, needed: readonly BotScope[]])[]
   ["groups:write groups:write.invites groups:write.topic", [ROOMS]],
 ];
 const SHORTCUT_BYTES_MAX = 255;
-const FEATURES = ["bot_user", "slash_commands", "app_home", "shortcuts"];
+const ASSISTANTS = ["assistant_view", "agent_view"];
+const FEATURES = ["bot_user", "slash_commands", "app_home", "shortcuts", ...ASSISTANTS];
+
+/** Those of Slack's scopes whose methods a token with Parley's `scopes` can call. */
+export function slackScopesOf(scopes: readonly BotScope[]): string[] {
+  const allowed = SCOPES.filter(([, needed]) => needed.every((scope) => scopes.includes(scope)));
+  return allowed.flatMap(([names]) => names.split(" "));
+}
 
 export interface AppPlan {
   /** What UpdateBot takes, except for the bot and the signing secret. */
@@ -63,7 +70,8 @@ export function readManifest(text: string): AppPlan {
   const root = documentIn(text);
   const [features, settings] = [fieldsOf(root.features), fieldsOf(root.settings)];
   const subscriptions = fieldsOf(settings.event_subscriptions);
-  const { bot: botScopes, user: userScopes } = fieldsOf(fieldsOf(root.oauth_config).scopes);
+  const oauth = fieldsOf(root.oauth_config);
+  const { bot: botScopes, user: userScopes } = fieldsOf(oauth.scopes);
   const [asked, events] = [namesIn(botScopes), namesIn(subscriptions.bot_events)];
   const neededFor = (scope: string) => SCOPES.find(([all]) => all.split(" ").includes(scope))?.[1];
   const isServed = (event: string) => Object.hasOwn(EVENTS, event);
@@ -87,6 +95,8 @@ export function readManifest(text: string): AppPlan {
       about: cutToBytes(lineOf(description), SHORTCUT_BYTES_MAX),
       ofMessages: type === "message",
     })),
+    isAssistant: ASSISTANTS.some((key) => isFields(features[key])),
+    redirectUrls: namesIn(oauth.redirect_urls).map((url) => addressIn("redirect_urls", url)),
   };
   return {
     change: {
@@ -175,10 +185,13 @@ function urlsOf(settings: Fields, commands: readonly { name: string; url: unknow
     ["options", "interactivity.message_menu_options_url", interactivity.message_menu_options_url],
     ...commands.map(({ name, url }) => [`/${name}`, `url of /${name}`, url] as const),
   ];
-  return given.flatMap(([use, field, value]) => {
-    if (isAbsent(value)) return [];
-    const url = lineOf(value);
-    if (/^https?:\/\/[^\s<>{}]+$/i.test(url)) return { use, url };
-    throw refusal(`The manifest's ${field} is no address. Replace it with where the app runs.`);
-  });
+  return given.flatMap(([use, field, value]) =>
+    isAbsent(value) ? [] : { use, url: addressIn(field, value) },
+  );
+}
+
+function addressIn(field: string, value: unknown): string {
+  const url = lineOf(value);
+  if (/^https?:\/\/[^\s<>{}]+$/i.test(url)) return url;
+  throw refusal(`The manifest's ${field} is no address. Replace it with where the app runs.`);
 }

@@ -3,6 +3,7 @@ import { SINCE_0_3_0, typedCommand } from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import type { BotCommand, Ephemeral } from "@parley/protocol";
 import { linkLine } from "../connect/links.ts";
+import { printable } from "../text/format.ts";
 import { authorText, contentText } from "../text/messages.ts";
 import type { ChatParts } from "./parts.ts";
 
@@ -30,7 +31,8 @@ export function showEphemeral(
   if (one.body === "") return;
   const where = one.roomId === parts.open.id ? "" : pc.dim(`[${parts.book.title(one.roomId)}] `);
   const author = `${authorText(one.botId, one.bot)} ${pc.dim("(only you see this)")}`;
-  parts.out.print(`${where}${author}: ${contentText(one)}`);
+  const status = pc.dim(printable(`${one.bot} ${one.body}`));
+  parts.out.print(where + (one.isStatus ? status : `${author}: ${contentText(one)}`));
 }
 
 /** The page shows every modal that is open for the account. */

@@ -38,7 +38,7 @@ const ENCODINGS = [
 ] as const;
 /** Routes that the page handles itself. */
 const PAGES =
-  /^\/(?:r\/\d+(?:\/\d+)?\/?|join|password|sign-on|device|admin(?:\/[a-z-]+(?:\/\d+)?)?|inbox|mentions|activity|threads|catch-up|later|direct)?$/;
+  /^\/(?:r\/\d+(?:\/\d+)?\/?|join|password|sign-on|device|oauth\/v2\/authorize|admin(?:\/[a-z-]+(?:\/\d+)?)?|inbox|mentions|activity|threads|catch-up|later|direct)?$/;
 
 export class WebApp {
   readonly #files: ReadonlyMap<string, WebFile>;

@@ -11,6 +11,7 @@ import { type Bot, findOwnRoom } from "./call.ts";
 import { sourceOf } from "./content.ts";
 import { SlackError, saying, slackErrorOf } from "./errors.ts";
 import { METHODS } from "./methods/index.ts";
+import { EXCHANGE_CODE } from "./methods/oauth.ts";
 import { givePicture } from "./pictures.ts";
 import { postSource } from "./posting.ts";
 import { respond } from "./responses.ts";
@@ -23,6 +24,7 @@ const {
   BOT_TOKEN_KIND_API: API,
   BOT_TOKEN_KIND_APP: APP,
   BOT_TOKEN_KIND_WEBHOOK: WEBHOOK,
+  BOT_TOKEN_KIND_CLIENT_SECRET: CLIENT_SECRET,
 } = BotTokenKind;
 
 /** How long a request waits for a leader. It spans an election, and Gitea hangs up after 5 s. */
@@ -64,6 +66,10 @@ async function runMethod(exchange: Exchange, parts: SlackParts): Promise<Fields>
   const method = METHODS.get(name);
   if (name === "api.test") return {};
   const args = await argumentsOf(exchange, "invalid_arguments");
+  if (method === EXCHANGE_CODE) {
+    const client = await clientOf(exchange, args, parts);
+    return await noting(client, name, () => method.run({ ...client, args }));
+  }
   const token = bearerOf(exchange.request) || textOf(args.token).trim();
   if (token === "") throw new SlackError(method ? "not_authed" : "unknown_method");
   const kind = token.startsWith("xapp-") ? APP : API;
@@ -75,6 +81,18 @@ async function runMethod(exchange: Exchange, parts: SlackParts): Promise<Fields>
     }
     return await method.run({ ...bot, args, idempotencyKey: keyOf(exchange) });
   });
+}
+
+/** A client gives its id and its secret as arguments, or by HTTP's basic authentication. */
+async function clientOf(exchange: Exchange, args: Fields, parts: SlackParts): Promise<Bot> {
+  const [, basic] = /^Basic (.+)/i.exec(exchange.request.headers.authorization ?? "") ?? [];
+  const [id = "", secret = ""] = basic
+    ? Buffer.from(basic, "base64").toString().split(":")
+    : [args.client_id, args.client_secret].map(textOf);
+  const found = botWith(secret.trim(), CLIENT_SECRET, exchange, parts);
+  const bot = await saying({ UNAUTHENTICATED: "bad_client_secret" }, found);
+  if (id.trim() === String(bot.caller.identity.accountId)) return bot;
+  throw new SlackError("invalid_client_id");
 }
 
 /** Shows a refusal to those who manage the bot. Its sentence may name what they must not see. */

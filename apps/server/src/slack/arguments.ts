@@ -9,7 +9,7 @@ import { SlackError } from "./errors.ts";
 const DEPTH_MAX = 32;
 const PARAMETERS_MAX = 200;
 /** A form has these as JSON, and so do some JSON bodies. */
-const NESTED = ["blocks", "attachments", "files", "metadata", "view"];
+const NESTED = ["blocks", "attachments", "files", "metadata", "view", "chunks"];
 
 /** `word` is the error for a body that can't be read. */
 export async function argumentsOf(exchange: Exchange, word: string): Promise<Fields> {

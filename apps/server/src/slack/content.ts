@@ -30,6 +30,8 @@ export interface Source {
   readonly metadata?: Fields | undefined;
   /** The ids under which the message's files were uploaded, in their order. */
   readonly fileIds?: readonly string[] | undefined;
+  /** Only while it is being streamed: how many appended pieces it holds. */
+  readonly pieceCount?: number | undefined;
 }
 
 export type Content = Pick<PostRequest, "body" | "card" | "source" | "mentionIds" | "mentionsRoom">;

@@ -4,7 +4,7 @@ import { firstRestoredRevision } from "@parley/chat";
 import { type AppEvent, subscriptionOf } from "@parley/chat/apps";
 import { nameOfEmoji } from "@parley/slack";
 import type { Fields } from "@parley/slack/values";
-import { type Bot, channelOf } from "./call.ts";
+import { type Bot, channelOf, manifestOf } from "./call.ts";
 import { channelTypeOf, idOf, TEAM_ID, tsOf } from "./ids.ts";
 import { markupOf } from "./markup.ts";
 import { authorOf, messageOf, secondsOf } from "./objects.ts";
@@ -51,6 +51,8 @@ async function eventsOf(bot: Bot, happening: AppEvent): Promise<Fields[]> {
   switch (kind) {
     case "sent": {
       const sent = { ...messageOf(bot, post), ...place };
+      // In Slack, people write to an assistant only in threads.
+      if (type === "im" && manifestOf(bot)?.isAssistant) sent.thread_ts ??= sent.ts;
       const isCalled = type !== "im" && message.mentions.includes(bot.caller.identity.accountId);
       return isCalled ? [sent, { ...sent, type: "app_mention", subtype: undefined }] : [sent];
     }

@@ -62,6 +62,8 @@ export const englishProblems = {
   fileChanged: "The file changed during the upload. Try again.",
   groupGone: "That group no longer exists.",
   sealedHistory: "This room's owner left, so its earlier history stays private. Create a new room.",
+  badRedirect:
+    "The link leads to an address that the app's manifest does not name. Don't trust it.",
   actionGone: "That button or command no longer works.",
   appAway: "The bot didn't answer. Its app may be offline, and a webhook alone takes no clicks.",
   notIn: "You're not in this room. Join it or ask for an invite.",

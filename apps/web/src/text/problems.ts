@@ -120,6 +120,7 @@ export const PROBLEMS: Readonly<
   ACTION_NOT_FOUND: "actionGone",
   APP_UNAVAILABLE: "appAway",
   VIEW_NOT_FOUND: "actionGone",
+  BAD_REDIRECT: "badRedirect",
   BAD_TRIGGER: "actionGone",
   VERSION_CONFLICT: "edited",
   SESSION_NOT_FOUND: "sessionGone",

@@ -14,6 +14,7 @@ const VIEWS = [
   "direct",
   "admin",
   "device",
+  "oauth",
 ] as const;
 export type ViewName = (typeof VIEWS)[number];
 
@@ -95,6 +96,7 @@ function here(): string {
 
 /** Invalid numbers become 0. */
 export function parse(path: string): Route {
+  if (path.startsWith("/oauth/")) return { ...NO_ROOM, view: "oauth" };
   const [, name, screen] = /^\/([a-z-]+)(?:\/([a-z-]+(?:\/\d{1,15})?))?(?:\?|$)/.exec(path) ?? [];
   // Mails and bookmarks of 0.3.0 lead to /activity.
   const view = viewNamed(name === "activity" ? "inbox" : name);

@@ -11,6 +11,7 @@ import { APP_USES_FEATURE } from "./apps/app-uses.ts";
 import { BOT_CUSTODY_FEATURE } from "./apps/bot-custody.ts";
 import { BOT_TOKENS_FEATURE } from "./apps/bot-tokens.ts";
 import { BOTS_FEATURE } from "./apps/bots.ts";
+import { INSTALLS_FEATURE } from "./apps/installs.ts";
 import { INTERACTIONS_FEATURE } from "./apps/interactions.ts";
 import { PEOPLE_READS_FEATURE } from "./apps/people-reads.ts";
 import { POST_READS_FEATURE } from "./apps/post-reads.ts";
@@ -162,6 +163,7 @@ const LISTED: readonly Feature[] = [
   PEOPLE_READS_FEATURE,
   VIEWS_FEATURE,
   APP_USES_FEATURE,
+  INSTALLS_FEATURE,
 ];
 
 export const SWEEPER: Sweeper = sweeperOf(LISTED);

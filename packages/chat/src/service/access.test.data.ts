@@ -42,6 +42,7 @@ export const REASONS: Readonly<Record<string, string>> = {
   code: "WRONG_CODE",
   away: "APP_UNAVAILABLE",
   action: "ACTION_NOT_FOUND",
+  redirect: "BAD_REDIRECT",
 };
 
 function rows<Column extends string>(columns: readonly Column[]) {
@@ -224,6 +225,7 @@ export const ELSEWHERE = [
   elsewhere("setLinkPreviews",    "denied   denied   ok       ok",      () => ({ enabled: true })),
   elsewhere("listApps",           "ok       ok       ok       ok",      () => ({})),
   elsewhere("useApp",             "action   action   action   action",  ({ botId }) => ({ use: 1 as const, botId }), "open the Home of an app that has none"),
+  elsewhere("authorizeApp",       "denied   denied   denied   redirect", ({ botId }) => ({ botId }), "install an app that has no redirect URL"),
   elsewhere("listCommands",       "ok       ok       ok       ok",      ({ roomId }) => ({ roomId })),
   elsewhere("getAccount",         "nobody   ok       ok       ok",      ({ ninaId }) => ({ accountId: ninaId, username: "" })),
   elsewhere("getPeople",          "ok       ok       ok       ok",      ({ ninaId }) => ({ accountIds: [ninaId] })),

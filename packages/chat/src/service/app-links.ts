@@ -11,6 +11,7 @@ import {
   LIMITS,
   messageOf,
   ParleyError,
+  type StreamTail,
 } from "@parley/protocol";
 import type { Apps, Identity } from "../asked-node.ts";
 import { denied, signInEnded } from "../checks.ts";
@@ -34,6 +35,7 @@ const RELAY_MS = 500;
 const LINKS_PER_APP_MAX = 10;
 const CALLS_PER_ACCOUNT_MAX = 8;
 const REMEMBERED_CALLS_MAX = 4_096;
+const STREAMS_MAX = 1_024;
 
 /** Undefined if the app has not acknowledged it. */
 type Outcome = AppReply | undefined;
@@ -65,6 +67,8 @@ export class AppLinks implements Apps, LinkOwner {
   /** By account and request id, so that a retry doesn't reach the app again. */
   readonly #outcomes = new BoundedTable<string, Promise<Outcome>>(REMEMBERED_CALLS_MAX);
   readonly #failures = new AppFailures();
+  /** By message. */
+  readonly #tails = new BoundedTable<number, StreamTail>(STREAMS_MAX);
   #nextCallId = 1;
   #timer: Timer | undefined;
 
@@ -140,6 +144,22 @@ export class AppLinks implements Apps, LinkOwner {
     return this.#failures.of(botId);
   }
 
+  tailOf(messageId: number): StreamTail | undefined {
+    return this.#tails.get(messageId);
+  }
+
+  shareTail(tail: StreamTail): void {
+    this.#keepTail(tail);
+    this.#parts.replica.tellApps({ signal: { $case: "streamTail", value: tail } });
+  }
+
+  #keepTail(tail: StreamTail): void {
+    const endOf = (one?: StreamTail) => (one ? one.first + one.pieces.length : 0);
+    const { messageId, pieces } = tail;
+    if (pieces.length === 0) this.#tails.delete(messageId);
+    else if (endOf(tail) >= endOf(this.#tails.get(messageId))) this.#tails.set(messageId, tail);
+  }
+
   /** A link of this node, or the id of the peer that has it. */
   #newest(botId: number): AppLink | number | undefined {
     const { clock, nodeId } = this.#parts;
@@ -192,6 +212,7 @@ export class AppLinks implements Apps, LinkOwner {
   #hear({ signal }: AppSignal, peerId: number): void {
     const { replica, clock } = this.#parts;
     if (signal?.$case === "ephemeral") this.#showHere(signal.value);
+    else if (signal?.$case === "streamTail") this.#keepTail(signal.value);
     else if (signal?.$case === "outcome") {
       const { id, acknowledged, reply = messageOf(AppReply, {}) } = signal.value;
       this.#relayed.get(id)?.(acknowledged ? reply : undefined);

@@ -131,6 +131,11 @@ export class BotGateway {
     this.#apps.noteFailure(botId, what, error);
   }
 
+  /** Where all nodes keep what was last added to streamed answers. */
+  get streams(): Pick<AppLinks, "tailOf" | "shareTail"> {
+    return this.#apps;
+  }
+
   async #counted<T>(work: () => Promise<T>): Promise<T> {
     try {
       this.#checkServing();

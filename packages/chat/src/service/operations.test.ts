@@ -217,6 +217,7 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("bob", "schedulePost", { roomId, body: "beep" });
   await say("bob", "listApps", {});
   await say("bob", "useApp", { use: 1, botId });
+  await say("ann", "authorizeApp", { botId });
   await say("bob", "showView", { step: 4 });
   await say("bob", "updatePost", { roomId, seq: 1, body: "beep" });
   await say("bob", "postEphemeral", { roomId, body: "beep" });
@@ -401,6 +402,7 @@ test("the answers of the script are what they should be", async () => {
       "click ACTION_NOT_FOUND",
       "post PERMISSION_DENIED",
       "schedulePost PERMISSION_DENIED",
+      "authorizeApp BAD_REDIRECT",
       "useApp ACTION_NOT_FOUND",
       "showView PERMISSION_DENIED",
       "updatePost PERMISSION_DENIED",

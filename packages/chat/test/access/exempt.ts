@@ -23,6 +23,8 @@ export const EXEMPT: Readonly<Record<string, string>> = {
     removeLinkPreviews openGroup`,
   "It passes between an app and one person; see features/apps/views.test.ts.": `
     showView useApp`,
+  "It only gives a code for `createBotToken`, which is then called as the same admin.": `
+    authorizeApp`,
   "It is a setting that lets nobody in, or only into public rooms.": `
     addEmoji removeEmoji setAccountFileQuota setFileQuota setLinkPreviews testMail muteMember
     setPinning setRoomRules saveUserGroup deleteUserGroup createPushKey`,

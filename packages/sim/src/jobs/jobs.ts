@@ -9,6 +9,7 @@ import { Expiry } from "../checkers/administration/retention.ts";
 import { Company } from "../checkers/administration/roles-and-audit.ts";
 import { APP_AT_LEAST_ONCE, AppEvents } from "../checkers/apps/app-events.ts";
 import { Modals } from "../checkers/apps/modals.ts";
+import { checkStores } from "../checkers/apps/streams.ts";
 import { AT_LEAST_ONCE } from "../checkers/cluster/deliveries.ts";
 import { ONCE_A_PERIOD } from "../checkers/cluster/job-schedule.ts";
 import { Corrections } from "../checkers/import-export/corrections.ts";
@@ -149,6 +150,7 @@ export class Jobs {
       ownerToken: this.#parts.ownerToken,
       dateMs: () => this.#dateMs(),
       onListed: (listed) => this.#modals.onListed(listed),
+      onStoredTwice: (revisions) => checkStores(this.#parts.report, revisions),
       onReady: (token, roomIds) => {
         this.#app.token = token;
         for (const roomId of roomIds) this.#appEvents.roomIds.add(roomId);

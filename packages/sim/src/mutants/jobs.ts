@@ -50,6 +50,20 @@ export const JOB_MUTANTS: readonly Mutant[] = [
     worlds: FAILOVERS,
   },
   {
+    name: "post-version-ignored",
+    what: "an older text of a streamed answer can replace a newer one",
+    edits: [
+      {
+        file: "packages/chat/src/features/apps/posts.ts",
+        search: "version !== undefined && version !== row.version",
+        replacement: "false",
+      },
+    ],
+    caughtBy: ["apps: one update for a version"],
+    seedsMax: 4,
+    worlds: FAILOVERS,
+  },
+  {
     name: "app-cursor-ignored",
     what: "an app's acknowledgements leave its events in the queue",
     edits: [

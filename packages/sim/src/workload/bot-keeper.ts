@@ -11,6 +11,7 @@ const SECRET = "the-secret-of-a-robot-0";
 const STRICT_CHANCE = 0.3;
 const SCHEDULE_CHANCE = 0.2;
 const FORM_CHANCE = 0.2;
+const STREAM_CHANCE = 0.3;
 const AHEAD_MS_MAX = 3_000;
 
 export interface BotKeeperParts {
@@ -23,6 +24,8 @@ export interface BotKeeperParts {
   /** By the clock of some node. */
   dateMs(): number;
   onListed(listed: ListAppsResponse): void;
+  /** The revisions of those that succeeded, of two updates that named the same version. */
+  onStoredTwice(revisions: readonly number[]): void;
   onReady(appToken: string, roomIds: readonly number[]): void;
 }
 
@@ -49,6 +52,7 @@ export class BotKeeper {
       const fields = { roomId, body: "beep", clientMessageId: visitor.uuid() };
       const seq = (await visitor.ask("post", fields, `xoxb-${SECRET}`))?.message?.seq;
       if (seq) await visitor.ask("react", { roomId, seq, emoji: "👍", add: true }, keeper.token);
+      if (seq && random.chance(STREAM_CHANCE)) await this.#storeTwice(roomId, seq);
     };
     const schedule = async () => {
       const dueAtMs = Math.floor(this.#parts.dateMs() + random.between(0, AHEAD_MS_MAX));
@@ -70,6 +74,19 @@ export class BotKeeper {
       await (random.chance(0.5) ? visitor.send(keeper, talkId, "hello") : post());
       await visitor.pause(random.exponential(gapUsMean));
     }
+  }
+
+  /** As two nodes do that hold the same streamed answer. */
+  async #storeTwice(roomId: number, seq: number): Promise<void> {
+    const { visitor, onStoredTwice } = this.#parts;
+    const stores = ["beep b", "beep bee"].map((body) =>
+      visitor.ask(
+        "updatePost",
+        { roomId, seq, body, version: 0, requestId: visitor.uuid() },
+        `xoxb-${SECRET}`,
+      ),
+    );
+    onStoredTwice((await Promise.all(stores)).flatMap((done) => done?.revision ?? []));
   }
 
   async #createBot(): Promise<void> {

@@ -37,6 +37,7 @@ const {
   BOT_TOKEN_KIND_API: API,
   BOT_TOKEN_KIND_APP: APP,
   BOT_TOKEN_KIND_WEBHOOK: WEBHOOK,
+  BOT_TOKEN_KIND_CLIENT_SECRET: CLIENT_SECRET,
 } = BotTokenKind;
 const ONCE = "Copy this now; you won't see it again:";
 
@@ -91,6 +92,7 @@ const BOT_COMMANDS: Commands = {
           webhookUrl: roomId === 0 ? "" : await addWebhook(connected, bot, roomId),
           apiUrl: urlOf(connected, "/api/"),
           ...(signingSecret && { signingSecret, verificationToken }),
+          ...(app?.manifest.redirectUrls.length && { oauth: await addClient(connected, bot) }),
         };
       };
       // A bot without tokens would only keep its name from the next try.
@@ -104,6 +106,7 @@ const BOT_COMMANDS: Commands = {
         `  App token    ${made.appToken}`,
         ...(roomId === 0 ? [] : [`  Webhook URL  ${made.webhookUrl}`]),
         ...(made.signingSecret ? [`  Signing secret  ${made.signingSecret}`] : []),
+        ...(made.oauth ? clientLines(made.oauth) : []),
         ...tokenLines(made),
         `Slack's clients need the API URL ${made.apiUrl}`,
       ]);
@@ -164,14 +167,18 @@ const BOT_COMMANDS: Commands = {
       scopes: SCOPE_LIST,
       isApp: flag("--app", "an app token, for Socket Mode"),
       room: option("--webhook <room>", "a webhook URL for this room"),
+      isClient: flag("--client-secret", "a client secret, for installing by OAuth"),
     },
-    check({ scopes, isApp, room }) {
-      if ([scopes, isApp, room].filter(Boolean).length <= 1) return;
-      throw new UsageError("Give only one of --scopes, --app and --webhook.");
+    check({ scopes, isApp, room, isClient }) {
+      if ([scopes, isApp, room, isClient].filter(Boolean).length <= 1) return;
+      throw new UsageError("Give only one of --scopes, --app, --webhook and --client-secret.");
     },
-    async run({ name, scopes = [], isApp, room }, connected) {
+    async run({ name, scopes = [], isApp, room, isClient }, connected) {
       const bot = await botNamed(connected, name);
-      if (room === undefined) {
+      if (isClient) {
+        const oauth = await addClient(connected, bot);
+        connected.print({ oauth }, ONCE, ...clientLines(oauth));
+      } else if (room === undefined) {
         const token = await addBotToken(connected, bot, { kind: isApp ? APP : API, scopes });
         connected.print({ token }, ONCE, `  ${token}`);
       } else {
@@ -302,6 +309,22 @@ async function addWebhook(connected: Connected, bot: Account, roomId: number): P
   return urlOf(connected, await addBotToken(connected, bot, { kind: WEBHOOK, roomId }));
 }
 
+async function addClient(connected: Connected, bot: Account) {
+  return {
+    clientId: String(bot.id),
+    clientSecret: await addBotToken(connected, bot, { kind: CLIENT_SECRET }),
+    authorizationUrl: urlOf(connected, "/oauth/v2/authorize"),
+  };
+}
+
+function clientLines(client: Awaited<ReturnType<typeof addClient>>): string[] {
+  return [
+    `  Client ID    ${client.clientId}`,
+    `  Client secret  ${client.clientSecret}`,
+    `  Authorization URL  ${client.authorizationUrl}`,
+  ];
+}
+
 function printWebhook({ print }: Connected, webhookUrl: string): void {
   print({ webhookUrl }, ONCE, `  ${webhookUrl}`, "Try it:", `  ${curlLineFor(webhookUrl)}`);
 }
@@ -332,10 +355,14 @@ function botLines(bot: Bot): string[] {
 
 function tokenLine({ id, kind, scopes, roomId, usedAtMs, paused }: BotToken): string {
   const names = [...SCOPES].filter(([, scope]) => scopes.includes(scope)).map(([name]) => name);
-  const what =
-    kind === APP ? "app token" : kind === API ? `token (${names})` : `webhook for room ${roomId}`;
+  const kinds: Readonly<Record<number, string>> = {
+    [API]: `token (${names})`,
+    [APP]: "app token",
+    [WEBHOOK]: `webhook for room ${roomId}`,
+    [CLIENT_SECRET]: "client secret",
+  };
   const used = usedAtMs === 0 ? "never used" : `used ${shortTime(usedAtMs)}`;
-  return `${id}  ${what}  ${pc.dim(used)}${pausedMark(paused)}`;
+  return `${id}  ${kinds[kind]}  ${pc.dim(used)}${pausedMark(paused)}`;
 }
 
 function pausedMark(isPaused = false): string {

@@ -12,7 +12,7 @@ export const CONTENT = {
   ...{ channel: USED, text: USED, blocks: USED, attachments: USED, markdown_text: USED },
   ...{ parse: USED, link_names: USED, as_user: NO_EFFECT },
 } as const;
-const ICONS = { icon_emoji: NO_EFFECT, icon_url: NO_EFFECT } as const;
+export const ICONS = { icon_emoji: NO_EFFECT, icon_url: NO_EFFECT } as const;
 export const UNFURLS = { unfurl_links: NO_EFFECT, unfurl_media: NO_EFFECT } as const;
 
 export const CHAT_METHODS: readonly Method[] = [

@@ -2,9 +2,11 @@
 
 import type { Method } from "../declare.ts";
 import { OPEN_CONNECTION } from "../socket-mode.ts";
+import { ASSISTANT_METHODS } from "./assistants.ts";
 import { CHAT_METHODS } from "./chat.ts";
 import { CONVERSATION_METHODS } from "./conversations.ts";
 import { FILE_METHODS } from "./files.ts";
+import { EXCHANGE_CODE } from "./oauth.ts";
 import { REACTION_METHODS } from "./reactions.ts";
 import { ROOM_METHODS } from "./rooms.ts";
 import { SCHEDULED_METHODS } from "./scheduled.ts";
@@ -23,6 +25,8 @@ export const METHODS: ReadonlyMap<string, Method> = new Map(
     ...TEAM_METHODS,
     ...FILE_METHODS,
     ...VIEW_METHODS,
+    ...ASSISTANT_METHODS,
     OPEN_CONNECTION,
+    EXCHANGE_CODE,
   ].map((one) => [one.name, one]),
 );

@@ -1,9 +1,9 @@
 // People, and their groups.
-import { checkScope } from "@parley/chat";
+import { checkScope, hasScope } from "@parley/chat";
 import { personAtEmail } from "@parley/chat/apps";
 import { type Account, BotScope, LIMITS } from "@parley/protocol";
 import { isAbsent, isTrue, textOf } from "@parley/slack/values";
-import { type Call, channelOf, personOf } from "../call.ts";
+import { type Call, channelOf, manifestOf, personOf } from "../call.ts";
 import { type Method, method, NO_EFFECT, PAGED, TEAM, USED } from "../declare.ts";
 import { SlackError, saying } from "../errors.ts";
 import { idOf, numberOf, TEAM_ID } from "../ids.ts";
@@ -70,6 +70,10 @@ export const USER_METHODS: readonly Method[] = [
 
   method("users.lookupByEmail", { email: USED }, async (call) => {
     const { bots, caller, args } = call;
+    if (!manifestOf(call) && !hasScope(caller.identity, BotScope.BOT_SCOPE_EMAIL)) {
+      // Programs that were written for 0.3.0 expect this word.
+      throw new SlackError("users_not_found", 'This token lacks the scope "email".');
+    }
     checkScope(caller.identity, BotScope.BOT_SCOPE_EMAIL);
     await bots.becomeCurrent(caller);
     // Only ASCII is folded, as when the address was stored.

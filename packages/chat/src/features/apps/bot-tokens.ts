@@ -44,10 +44,12 @@ const {
   BOT_TOKEN_KIND_API: API,
   BOT_TOKEN_KIND_APP: APP,
   BOT_TOKEN_KIND_WEBHOOK: WEBHOOK,
+  BOT_TOKEN_KIND_CLIENT_SECRET: CLIENT_SECRET,
 } = BotTokenKind;
 
 const createBotToken = write("createBotToken", {
-  since: ({ scopes }) =>
+  since: ({ kind, scopes }) =>
+    kind === CLIENT_SECRET ||
     scopes.some((it) => SCOPE_NAMES.has(it) && !DEFAULT_SCOPES.includes(it))
       ? STATE_VERSION_0_4_0
       : STATE_VERSION_0_3_0,
@@ -60,7 +62,7 @@ const createBotToken = write("createBotToken", {
   }),
   check({ botId, kind, tokenHash, scopes, roomId }) {
     checkId(botId, "An account");
-    ensure(kind === API || kind === APP || kind === WEBHOOK, "Name the token's kind.");
+    ensure(kind >= API && kind <= CLIENT_SECRET, "Name the token's kind.");
     checkSecretHash(tokenHash);
     const areKnown = scopes.length <= SCOPE_NAMES.size && scopes.every((it) => SCOPE_NAMES.has(it));
     ensure(areKnown, "A scope is unknown, or named twice.");

@@ -26,7 +26,7 @@ export function storedManifest(manifest: AppManifest): Uint8Array {
 }
 
 export function checkManifest(manifest: AppManifest): void {
-  const { events, scopes, escapedCommands, shortcuts } = manifest;
+  const { events, scopes, escapedCommands, shortcuts, redirectUrls } = manifest;
   const { appShortcutsMax: max } = LIMITS;
   ensure(shortcuts.length <= max, `An app can have ${max} shortcuts.`);
   for (const { id, name, about } of shortcuts) {
@@ -39,6 +39,11 @@ export function checkManifest(manifest: AppManifest): void {
   ensure(areScopes, "A scope is unknown, or named twice.");
   const areFew = escapedCommands.length <= LIMITS.botCommandsMax;
   ensure(areFew && escapedCommands.every((it) => COMMAND_NAME.test(it)), "A command is malformed.");
+  ensure(redirectUrls.length <= LIMITS.redirectUrlsMax, "The app has too many redirect URLs.");
+  for (const url of redirectUrls) {
+    ensure(url !== "", "A redirect URL is empty.");
+    checkUrl(url);
+  }
 }
 
 export function checkUrl(url: string): void {

@@ -98,9 +98,9 @@ const schedulePost = write("schedulePost", {
 });
 
 const updatePost = write("updatePost", {
-  since: STATE_VERSION_0_3_0,
+  since: ({ version }) => (version === undefined ? STATE_VERSION_0_3_0 : STATE_VERSION_0_4_0),
   isRateLimited: true,
-  prepare: ({ roomId, seq, source, ...rest }) => ({ roomId, seq, source, ...contentOf(rest) }),
+  prepare: ({ requestId: _, ...request }) => ({ ...request, ...contentOf(request) }),
   normalise: (draft) => ({ ...draft, body: validateBody(draft.body) }),
   check(command) {
     checkRoomAndSeq(command);
@@ -108,9 +108,12 @@ const updatePost = write("updatePost", {
     checkContent(command);
   },
   retryKey: ({ roomId, seq, body, card }) => [roomId, seq, body, contentHash([card])],
-  apply(context, account, { roomId, seq, body, card, source }) {
+  apply(context, account, { roomId, seq, body, card, source, version }) {
     checkBot(account);
     const { room, row } = editable(context, account, roomId, seq);
+    if (version !== undefined && version !== row.version) {
+      throw new ParleyError("VERSION_CONFLICT", "The message has changed meanwhile.");
+    }
     rewrite(context, room, row, { body, card: orNull(card), source, attachments: row.attachments });
   },
 });
@@ -140,6 +143,7 @@ const postEphemeral = served("postEphemeral", async (node, request, caller, acto
   const ephemeral = {
     ...{ id, roomId, threadRootSeq, accountId, body, card: request.card, seal: NO_BYTES },
     ...{ botId: actor.accountId, bot: bot?.username ?? "", sentAtMs: node.wallMs() },
+    isStatus: request.isStatus || undefined,
   };
   const seal = node.authentication.sealOf(ephemeral.botId, sealedPartOf(ephemeral));
   node.apps.show({ ...ephemeral, seal: seal ?? NO_BYTES });

@@ -6,6 +6,8 @@ import {
   BotTokenKind,
   type CreateBotTokenRequest,
   type Ephemeral,
+  LIMITS,
+  type Message,
   ParleyError,
 } from "@parley/protocol";
 import type { ParleyClient } from "../../client.ts";
@@ -78,6 +80,7 @@ export async function addBotToken(
   if (wanted.roomId) await addBotTo(caller, bot, wanted.roomId);
   await caller.call("createBotToken", { ...wanted, botId: bot.id, secret });
   if (wanted.kind === BotTokenKind.BOT_TOKEN_KIND_WEBHOOK) return webhookPath(secret);
+  if (wanted.kind === BotTokenKind.BOT_TOKEN_KIND_CLIENT_SECRET) return secret;
   return `${wanted.kind === BotTokenKind.BOT_TOKEN_KIND_APP ? "xapp" : "xoxb"}-${secret}`;
 }
 
@@ -92,10 +95,21 @@ export class Ephemerals extends ObservableValue<readonly Ephemeral[]> {
     this.#take({ ...ephemeral, body: "" });
   }
 
+  /** A bot's status ends when it writes in that thread. */
+  noteMessage({ authorId, roomId, threadRootSeq }: Message): void {
+    for (const one of this.getSnapshot()) {
+      const isThere = one.roomId === roomId && one.threadRootSeq === threadRootSeq;
+      if (one.isStatus && isThere && one.botId === authorId) this.dismiss(one);
+    }
+  }
+
   #take(next: Ephemeral): void {
     const isOther = ({ id, botId }: Ephemeral) => id !== next.id || botId !== next.botId;
     const others = this.getSnapshot().filter(isOther);
     this.set(next.body === "" ? others : [...others, next].slice(-EPHEMERALS_MAX));
+    if (!next.isStatus || next.body === "") return;
+    const end = () => this.getSnapshot().includes(next) && this.dismiss(next);
+    AbortSignal.timeout(LIMITS.botStatusMsMax).addEventListener("abort", end);
   }
 }
 

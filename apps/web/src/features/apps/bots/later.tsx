@@ -3,6 +3,7 @@ import type { LaterAdditions } from "../../../core/feature.ts";
 import { useAuthority } from "../../../core/rooms/authority.ts";
 import { useIsSurelyUpgraded } from "../../../releases/0.2.0.ts";
 import { isRoomAdmin } from "../../../ui/format.ts";
+import { partOnDemand } from "../../../ui/lazy.tsx";
 import { MenuEntry } from "../../../ui/menu-entry.tsx";
 import { useOpenDialog } from "../../../ui/open-dialog.ts";
 import { Button } from "../../../ui/parts.tsx";
@@ -10,7 +11,10 @@ import { retryImport } from "../../../ui/retry-import.ts";
 import { EphemeralList } from "./ephemerals.tsx";
 import { t } from "./texts.ts";
 
+const InstallView = partOnDemand(async () => (await import("./on-demand/install.tsx")).InstallView);
+
 export const additions: LaterAdditions = {
+  views: [{ rank: 96, name: "oauth", View: InstallView }],
   underMessages: [{ rank: 3, View: EphemeralList }],
   roomMenu: [{ rank: 35, View: WebhooksItem }],
   settings: [{ rank: 150, group: "administration", View: BotsButton }],

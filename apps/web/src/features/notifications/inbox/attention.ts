@@ -20,6 +20,7 @@ const VIEW_TITLES = {
   direct: "title.direct",
   admin: "title.admin",
   device: "title.device",
+  oauth: "title.oauth",
 } as const satisfies Record<ViewName, string>;
 
 export function Attention() {

@@ -26,12 +26,14 @@ const {
   BOT_TOKEN_KIND_API: API,
   BOT_TOKEN_KIND_APP: APP,
   BOT_TOKEN_KIND_WEBHOOK: WEBHOOK,
+  BOT_TOKEN_KIND_CLIENT_SECRET: CLIENT_SECRET,
 } = BotTokenKind;
 
 const KINDS = new Map<BotTokenKind, string>([
   [API, t("bot.apiToken")],
   [APP, t("bot.appToken")],
   [WEBHOOK, t("bot.webhook")],
+  [CLIENT_SECRET, t("bot.clientSecret")],
 ]);
 const SCOPES = new Map<BotScope, string>([
   [BotScope.BOT_SCOPE_WRITE, t("bot.write")],
@@ -91,6 +93,14 @@ export function BotDetails(props: Props) {
             <TokenRow key={token.id} token={token} run={run} />
           ))}
         </ul>
+        {bot.manifest?.redirectUrls[0] && (
+          <small>
+            {t("bot.oauth", {
+              id: String(account.id),
+              url: `${location.origin}/oauth/v2/authorize`,
+            })}
+          </small>
+        )}
         {bot.roomId === 0 && <NewToken {...props} />}
       </section>
       {bot.roomId === 0 && <App {...props} />}
@@ -141,10 +151,13 @@ function NewToken({ bot, account, run }: Props) {
       value: kind === WEBHOOK ? location.origin + token : token,
     });
   };
-  const isReady = kind === API ? scopes.length > 0 : kind === APP || roomId !== 0;
+  const isReady = kind === API ? scopes.length > 0 : kind !== WEBHOOK || roomId !== 0;
+  const kinds = [...KINDS].filter(
+    ([one]) => one !== CLIENT_SECRET || bot.manifest?.redirectUrls[0],
+  );
   return (
     <>
-      <Choice label={t("bot.newToken")} value={kind} options={[...KINDS]} onChange={setKind} />
+      <Choice label={t("bot.newToken")} value={kind} options={kinds} onChange={setKind} />
       {kind === WEBHOOK && (
         <Choice
           label={t("hooks.room")}

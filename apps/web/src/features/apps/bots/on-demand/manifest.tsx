@@ -3,7 +3,7 @@ import {
   type Account,
   addBotToken,
   type BotCommand,
-  BotScope,
+  type BotScope,
   BotTokenKind,
   hiddenCommands,
   newSecret,
@@ -16,19 +16,8 @@ import { Field, Form, type Submit } from "../../../../ui/form.tsx";
 import type { Run } from "../../../../ui/hooks.ts";
 import { Alert, PrimaryButton, Status } from "../../../../ui/parts.tsx";
 import { Secret } from "./parts.tsx";
+import { Allowed } from "./scopes.tsx";
 import { t } from "./texts.ts";
-
-const ALLOWED = new Map<BotScope, string>([
-  [BotScope.BOT_SCOPE_WRITE, t("manifest.write")],
-  [BotScope.BOT_SCOPE_READ, t("manifest.read")],
-  [BotScope.BOT_SCOPE_REACT, t("manifest.react")],
-  [BotScope.BOT_SCOPE_FILES, t("manifest.files")],
-  [BotScope.BOT_SCOPE_PEOPLE, t("manifest.people")],
-  [BotScope.BOT_SCOPE_JOIN, t("manifest.join")],
-  [BotScope.BOT_SCOPE_EMAIL, t("manifest.email")],
-  [BotScope.BOT_SCOPE_PINS, t("manifest.pins")],
-  [BotScope.BOT_SCOPE_ROOMS, t("manifest.rooms")],
-]);
 
 type Secrets = readonly (readonly [label: string, value: string | undefined])[];
 
@@ -59,6 +48,11 @@ async function create(client: ParleyClient, name: string, app: AppPlan): Promise
     return [
       [t("bot.apiToken"), await tokenOf(BotTokenKind.BOT_TOKEN_KIND_API, manifest.scopes)],
       [t("bot.appToken"), requestUrl ? "" : await tokenOf(BotTokenKind.BOT_TOKEN_KIND_APP)],
+      [
+        t("bot.clientSecret"),
+        manifest.redirectUrls[0] && (await tokenOf(BotTokenKind.BOT_TOKEN_KIND_CLIENT_SECRET)),
+      ],
+      [t("bot.clientId"), manifest.redirectUrls[0] && String(bot.id)],
       ...(await apply(client, bot, app)),
     ];
   } catch (cause) {
@@ -133,17 +127,14 @@ function Summary({ plan: { change, lacking } }: { readonly plan: AppPlan }) {
   const events = listOf(manifest.events);
   const names = listOf(commands.commands.map(({ name }) => `/${name}`));
   const urls = listOf([requestUrl, ...(otherUrls?.urls ?? []).map(({ url }) => url)]);
+  const redirects = listOf(manifest.redirectUrls);
   return (
     <div className="manifest">
-      <b>{t("manifest.may")}</b>
-      <ul>
-        {manifest.scopes.map((scope) => (
-          <li key={scope}>{ALLOWED.get(scope)}</li>
-        ))}
-      </ul>
+      <Allowed scopes={manifest.scopes} />
       {events && <p>{t("manifest.events", { list: events })}</p>}
       {names && <p>{t("manifest.commands", { list: names })}</p>}
       {urls && <p>{t("manifest.urls", { list: urls })}</p>}
+      {redirects && <p>{t("manifest.redirects", { list: redirects })}</p>}
       <Status text={listOf(lacking) && t("manifest.lacking", { list: listOf(lacking) })} />
       <HiddenCommands commands={commands.commands} />
     </div>

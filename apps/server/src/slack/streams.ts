@@ -1,0 +1,147 @@
+// Streamed answers. An append writes no log entry: the node passes it to its peers' memory, and
+// stores the whole message twice a second. So any node can take the next append, also after this
+// one has died. Each store names the version that it builds on, so no older text replaces a newer.
+import { type Post, postAt } from "@parley/chat/apps";
+import type { Timer } from "@parley/chat/service";
+import { LIMITS, type Message, ParleyError, type StreamTail } from "@parley/protocol";
+import { withChunks } from "@parley/slack";
+import type { Fields } from "@parley/slack/values";
+import { objectIn } from "./arguments.ts";
+import { type Bot, contentFor } from "./call.ts";
+import { type Source, sourceOf, storedSource } from "./content.ts";
+import { SlackError, slackErrorOf } from "./errors.ts";
+
+const STORE_GAP_MS = 500;
+const STORE_MS_MAX = 4_000;
+/** Stands for an answer that has no words yet. */
+const NO_WORDS = "…";
+const UNFINISHED = {
+  type: "context",
+  elements: [{ type: "plain_text", text: "The app did not finish this answer." }],
+};
+
+type Place = Pick<Message, "id" | "roomId" | "seq">;
+
+/** By the message's id, the next look at a stream that this node has served. */
+const looks = new WeakMap<Bot["bots"], Map<number, { timer: Timer; delayMs: number }>>();
+
+/** Without a `pieceCount`, the stream has ended. */
+export function grown(before: Fields, chunks: readonly Fields[], pieceCount?: number): Source {
+  const blocks = withChunks(sourceOf(before).blocks ?? [], chunks).filter(isWritten);
+  const source = { ...sourceOf({ ...before, text: "", blocks }), pieceCount };
+  if (Buffer.byteLength(JSON.stringify(source)) > LIMITS.postSourceBytesMax) {
+    throw new SlackError("msg_too_long");
+  }
+  return { ...source, text: source.text.trim() === "" ? NO_WORDS : source.text };
+}
+
+const isWritten = ({ type, text }: Fields): boolean => type !== "markdown" || text !== "";
+
+/** What is stored of an open stream, and the pieces that are not stored yet. */
+function streamOf(bot: Bot, { message, source }: Post, tail: StreamTail | undefined) {
+  if (message.authorId !== bot.caller.identity.accountId) {
+    throw new SlackError("message_not_owned_by_app");
+  }
+  const stored = storedSource(source);
+  const count = stored && objectIn(source, "").pieceCount;
+  if (typeof count !== "number") throw new SlackError("message_not_in_streaming_state");
+  const { first = 0, pieces: all = [] } = tail ?? {};
+  const pieces = all.slice(Math.max(0, count - first));
+  const chunks = pieces.flatMap((piece): Fields[] => JSON.parse(piece));
+  const idleMs = bot.bots.clock.wallMs() - Math.max(message.sentAtMs, message.editedAtMs);
+  return { stored: { ...stored }, first: Math.max(first, count), pieces, chunks, idleMs };
+}
+
+/** `post` must be current. */
+export function append(bot: Bot, post: Post, chunks: readonly Fields[]): void {
+  const { streams } = bot.bots;
+  const messageId = post.message.id;
+  const { stored, first, pieces, ...open } = streamOf(bot, post, streams.tailOf(messageId));
+  // It is refused now, because no later store could tell the app.
+  grown(stored, [...open.chunks, ...chunks], first + pieces.length + 1);
+  streams.shareTail({ messageId, first, pieces: [...pieces, JSON.stringify(chunks)] });
+  lookAfter(bot, post.message, STORE_GAP_MS);
+}
+
+/** Stores the whole answer, with its last chunks and `more` fields. */
+export function stop(bot: Bot, place: Place, chunks: readonly Fields[], more: Fields) {
+  return store(bot, place, (open) =>
+    grown({ ...open.stored, ...more }, [...open.chunks, ...chunks]),
+  );
+}
+
+/** Ends the stream if its app has left it open. */
+export function watch(bot: Bot, place: Place): void {
+  lookAfter(bot, place, LIMITS.streamIdleMsMax);
+}
+
+async function store(
+  bot: Bot,
+  place: Place,
+  next: (open: ReturnType<typeof streamOf>) => Source | undefined,
+): Promise<Post> {
+  const { bots, caller } = bot;
+  const { id: messageId, roomId, seq } = place;
+  for (;;) {
+    // What is read afterwards holds all pieces that came before this tail.
+    const tail = bots.streams.tailOf(messageId);
+    await bots.becomeCurrent(caller);
+    const post = await bots.ask(postAt, { roomId, seq }, caller);
+    if (post === undefined || post.message.deleted) throw new SlackError("message_not_found");
+    const written = next(streamOf(bot, post, tail));
+    if (written === undefined) return post;
+    const { body, card, source } = await contentFor(bot, written, {});
+    const { version } = post.message;
+    try {
+      await bots.call("updatePost", { roomId, seq, body, card, source, version }, caller);
+    } catch (cause) {
+      if (cause instanceof ParleyError && cause.reason === "VERSION_CONFLICT") continue;
+      throw cause;
+    }
+    if (written.pieceCount === undefined) forget(bot, messageId);
+    return { ...post, source };
+  }
+}
+
+function forget({ bots }: Bot, messageId: number): void {
+  bots.streams.shareTail({ messageId, first: 0, pieces: [] });
+  looks.get(bots)?.get(messageId)?.timer.cancel();
+  looks.get(bots)?.delete(messageId);
+}
+
+/** An earlier look stays as it is. */
+function lookAfter(bot: Bot, { id, roomId, seq }: Place, delayMs: number): void {
+  const { bots } = bot;
+  const own = looks.get(bots) ?? new Map();
+  looks.set(bots, own);
+  if (own.get(id)?.delayMs <= delayMs) return;
+  own.get(id)?.timer.cancel();
+  const timer = bots.clock.after(delayMs, () => {
+    own.delete(id);
+    void look(bot, { id, roomId, seq });
+  });
+  own.set(id, { timer, delayMs });
+}
+
+async function look(bot: Bot, place: Place): Promise<void> {
+  const { identity, remote } = bot.caller;
+  const deadlineMs = bot.bots.clock.monotonicMs() + STORE_MS_MAX;
+  let idleInMs: number = LIMITS.streamIdleMsMax;
+  try {
+    await store(
+      { ...bot, caller: { identity, remote, deadlineMs } },
+      place,
+      ({ stored, first, pieces, chunks, idleMs }) => {
+        if (pieces.length > 0) return grown(stored, chunks, first + pieces.length);
+        idleInMs = LIMITS.streamIdleMsMax - idleMs;
+        return idleInMs > 0 ? undefined : grown(stored, [{ type: "blocks", blocks: [UNFINISHED] }]);
+      },
+    );
+    if (idleInMs > 0) lookAfter(bot, place, idleInMs);
+  } catch (cause) {
+    const mayPass =
+      cause instanceof ParleyError && !["INTERNAL", "SHUTTING_DOWN"].includes(cause.reason);
+    const retryAfterS = mayPass && slackErrorOf(cause).retryAfterS;
+    if (retryAfterS) lookAfter(bot, place, retryAfterS * 1_000);
+  }
+}

@@ -1,0 +1,69 @@
+// Installing an app by OAuth 2.0. An admin's consent is a sealed code, which is stored nowhere. The
+// token is made when the app brings the code back, as if that admin made it then.
+import { AuthorizeAppResponse, type BotScope, encode, LIMITS, ParleyError } from "@parley/protocol";
+import { hexOf, NO_BYTES } from "../../bytes.ts";
+import { checkId, checkRank } from "../../checks.ts";
+import type { Feature } from "../../feature.ts";
+import { internalRead, served } from "../../operation.ts";
+import type { AccountRow } from "../../state/tables.ts";
+import { BOTS, checkMayReadAs } from "../identity/index.ts";
+import { manifestOf } from "./manifests.ts";
+
+export interface Consent {
+  readonly use: "consent";
+  /** The admin's sign-in. The code ends with it. */
+  readonly sessionId: number;
+  readonly scopes: BotScope[];
+  /** As it was asked for, so it may be empty. */
+  readonly redirectUri: string;
+  readonly untilMs: number;
+  /** Of the write that makes the token, so that no repeat can make it again. */
+  readonly requestId: string;
+}
+
+const manifestForAdmin = internalRead(
+  "manifestForAdmin",
+  (rows, { accountId, botId }: Record<"accountId" | "botId", number>) => {
+    const admin = rows.account(accountId) as AccountRow;
+    checkRank(admin, "admin", "install apps");
+    const bot = rows.db.get(BOTS.byKey, botId);
+    if (bot === undefined) throw new ParleyError("ACCOUNT_NOT_FOUND", "There is no such bot.");
+    checkMayReadAs(admin, bot);
+    return manifestOf(rows, botId);
+  },
+);
+
+const authorizeApp = served("authorizeApp", async (node, request, caller, actor) => {
+  const [{ botId, redirectUri }, { accountId, sessionId }] = [request, actor];
+  checkId(botId, "An account");
+  node.takeRate(accountId);
+  await node.becomeCurrent(caller);
+  const refusal = node.accessCache.refusal(accountId, sessionId);
+  if (refusal !== undefined) throw refusal;
+  const manifest = await node.reads.ask(manifestForAdmin, { accountId, botId }, caller);
+  const { scopes = [], redirectUrls = [] } = manifest ?? {};
+  const target = redirectUri || (redirectUrls[0] ?? "");
+  if (!redirectUrls.some((url) => isAtOrBelow(target, url))) {
+    throw new ParleyError("BAD_REDIRECT", "The app's manifest does not name this redirect URL.");
+  }
+  const consent: Consent = {
+    ...{ use: "consent", sessionId, scopes, redirectUri, requestId: node.requestId("") },
+    untilMs: Math.floor(node.wallMs()) + LIMITS.appCodeMsMax,
+  };
+  const content = new TextEncoder().encode(JSON.stringify(consent));
+  const code = `${hexOf(content)}.${hexOf(node.authentication.sealOf(botId, content) ?? NO_BYTES)}`;
+  const revision = node.accessCache.appliedIndex;
+  return encode(AuthorizeAppResponse, { code, redirectUri: target, scopes, revision });
+});
+
+/** Slack's rule. An encoded slash or dot could lead elsewhere, once the app's server decodes it. */
+function isAtOrBelow(given: string, named: string): boolean {
+  if (given.length > LIMITS.requestUrlBytesMax || /[\s#\\]/.test(given)) return false;
+  if (given === named) return URL.canParse(given);
+  const [path = "", base = ""] = [given, named].map((url) => url.split("?")[0] ?? "");
+  const folder = base.replace(/\/?$/, "/");
+  const isBelow = path.startsWith(folder) && /^[\w~/-]*$/.test(path.slice(folder.length));
+  return URL.canParse(given) && (path === base || isBelow);
+}
+
+export const INSTALLS_FEATURE: Feature = { operations: [authorizeApp, manifestForAdmin] };

@@ -1,0 +1,88 @@
+import { addBotToken, BotTokenKind, listBots } from "@parley/client";
+import { expect, test } from "vitest";
+import type { Scene } from "./scene.ts";
+import { withBot, wordOf } from "./workspace.ts";
+
+const HOME = "https://app.example.com/slack/back";
+
+export function oauthTests(scene: Scene): void {
+  async function installable() {
+    const made = await withBot(scene.ann, scene.server.http);
+    const { account, applyManifest, webWith } = made;
+    await applyManifest({
+      oauth_config: { redirect_urls: [HOME], scopes: { bot: ["users:read"] } },
+    });
+    const kind = BotTokenKind.BOT_TOKEN_KIND_CLIENT_SECRET;
+    const client_secret = await addBotToken(scene.ann, account, { kind });
+    const client = { client_id: String(account.id), client_secret };
+    const authorize = (redirectUri = "", admin = scene.ann) =>
+      admin.call("authorizeApp", { botId: account.id, redirectUri });
+    const exchange = (more: object) => webWith("").oauth.v2.access({ ...client, ...more });
+    return { ...made, client, authorize, exchange };
+  }
+
+  test("a code gives one token with the manifest's scopes, and none again after a revocation", async () => {
+    const { account, authorize, exchange, webWith, client } = await installable();
+    const { code, redirectUri } = await authorize();
+    expect(redirectUri).toBe(HOME);
+    const { access_token = "", bot_user_id, scope } = await exchange({ code });
+    const web = webWith(access_token);
+    expect((await web.auth.test()).user_id).toBe(bot_user_id);
+    expect(scope?.split(",")).toContain("users:read");
+    expect(await wordOf(web.conversations.create({ name: "mine" }))).toBe("missing_scope");
+    expect(await wordOf(webWith(client.client_secret).auth.test())).toBe("invalid_auth");
+    expect(await wordOf(exchange({ code }))).toBe("code_already_used");
+    const bot = (await listBots(scene.ann)).find((one) => one.account?.id === account.id);
+    await scene.ann.call("revokeBotToken", { tokenId: bot?.tokens.at(-1)?.id ?? 0 });
+    expect(await wordOf(exchange({ code }))).toBe("code_already_used");
+    expect(await wordOf(web.auth.test())).toBe("invalid_auth");
+  });
+
+  test("a foreign redirect URI gets no code, and neither does a member", async () => {
+    const { authorize } = await installable();
+    const foreign = [
+      ...["https://evil.example.com/slack/back", "http://app.example.com/slack/back"],
+      ...[
+        "https://app.example.com:8443/slack/back",
+        "https://app.example.com/slack",
+        "javascript:1",
+      ],
+      ...["door", "/../x", "/%2e%2e/x", "\\..\\x", "#x", "@evil.example.com"].map(
+        (end) => HOME + end,
+      ),
+    ];
+    for (const url of foreign) {
+      await expect(authorize(url), url).rejects.toMatchObject({ reason: "BAD_REDIRECT" });
+    }
+    for (const url of [`${HOME}/team`, `${HOME}?next=1`]) {
+      expect((await authorize(url)).redirectUri).toBe(url);
+    }
+    await expect(authorize("", scene.bob)).rejects.toMatchObject({ reason: "PERMISSION_DENIED" });
+  });
+
+  test("an exchange with something wrong gets Slack's word, and does not use the code up", async () => {
+    const [{ authorize, exchange, token, client }, other] = [
+      await installable(),
+      await installable(),
+    ];
+    const { code } = await authorize(HOME);
+    const right = { code, redirect_uri: HOME };
+    const cases: (readonly [string, object])[] = [
+      ["bad_client_secret", { client_secret: token }],
+      ["invalid_client_id", { client_id: other.client.client_id }],
+      ["invalid_code", other.client],
+      ["invalid_code", { code: "nonsense" }],
+      ["bad_redirect_uri", { redirect_uri: `${HOME}/team` }],
+      ["invalid_grant_type", { grant_type: "refresh_token" }],
+    ];
+    for (const [word, wrong] of cases) {
+      expect(await wordOf(exchange({ ...right, ...wrong })), JSON.stringify(wrong)).toBe(word);
+    }
+    const answer = await fetch(`${scene.server.http}/api/oauth.v2.access`, {
+      method: "POST",
+      headers: { authorization: `Basic ${btoa(`${client.client_id}:${client.client_secret}`)}` },
+      body: new URLSearchParams(right),
+    });
+    expect(await answer.json()).toMatchObject({ ok: true, token_type: "bot" });
+  });
+}
