@@ -68,9 +68,9 @@ describe.skipIf(CHROMIUM === undefined)("installing apps", { concurrent: false }
     await page.getByText("manifest does not name").waitFor();
     expect(await page.getByRole("button", { name: "Allow" }).count()).toBe(0);
     await page.goto(`${home}/install`);
+    await page.getByRole("heading", { name: `Install ${name}?` }).waitFor();
     await page.getByText("read and search its rooms").waitFor();
     await hasNoViolations(page);
-    await page.screenshot({ path: "/tmp/shot-install.png" });
     await page.getByRole("button", { name: "Allow" }).click();
     await page.getByText("Installed").waitFor();
 
@@ -80,12 +80,10 @@ describe.skipIf(CHROMIUM === undefined)("installing apps", { concurrent: false }
     await composer(page).press("Enter");
     await page.waitForURL(/thread=1/);
     await page.getByText("is thinking…").waitFor();
-    await page.screenshot({ path: "/tmp/shot-status.png" });
     mayAnswer.resolve();
     await page.getByText("It is **forty").waitFor();
     await page.getByText("is thinking…").waitFor({ state: "detached" });
     mayEnd.resolve();
     await page.locator("strong", { hasText: "forty-two" }).waitFor();
-    await page.screenshot({ path: "/tmp/shot-answer.png" });
   });
 });

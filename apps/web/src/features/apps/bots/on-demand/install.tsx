@@ -1,5 +1,5 @@
 // The consent screen of OAuth 2.0. It sends nobody to an address that the servers have not accepted.
-import { useAccount, useChat } from "../../../../ui/chat-context.ts";
+import { useChat } from "../../../../ui/chat-context.ts";
 import { Form } from "../../../../ui/form.tsx";
 import { personName } from "../../../../ui/format.ts";
 import { useAction, useLoaded } from "../../../../ui/hooks.ts";
@@ -32,9 +32,12 @@ interface Asked {
 function Consent({ botId, redirectUri, state }: Asked) {
   const { client } = useChat();
   const authorize = () => client.call("authorizeApp", { botId, redirectUri });
-  const { value: offer, problem: refusal } = useLoaded(authorize, botId);
+  const load = async () => ({
+    ...(await authorize()),
+    ...(await client.call("getAccount", { accountId: botId })),
+  });
+  const { value: offer, problem: refusal } = useLoaded(load, botId);
   const { run, isBusy, problem } = useAction();
-  const bot = useAccount(offer ? botId : 0);
   if (offer === undefined) return refusal && <Refusal text={refusal} />;
   const goBack = (name: "code" | "error", value: string) => {
     const url = new URL(offer.redirectUri);
@@ -46,7 +49,7 @@ function Consent({ botId, redirectUri, state }: Asked) {
   const allow = () => run(async () => goBack("code", (await authorize()).code));
   return (
     <Form onSubmit={allow}>
-      <h1>{t("install.title", { name: bot ? personName(bot) : "…" })}</h1>
+      <h1>{t("install.title", { name: offer.account ? personName(offer.account) : "" })}</h1>
       <Allowed scopes={offer.scopes} />
       <p>{t("install.goesTo", { host: new URL(offer.redirectUri).host })}</p>
       <Alert text={problem} />
