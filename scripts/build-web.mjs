@@ -10,13 +10,15 @@ const stamp = join(root, "apps/web/dist/.built-from");
 const SOURCES = [
   "scripts/build-web.mjs",
   "apps/web/index.html",
+  "apps/web/language-plugin.ts",
   "apps/web/package.json",
   "apps/web/vite.config.ts",
   "apps/web/src",
   "apps/web/public",
   "packages/client/src",
   "packages/protocol/src",
-  "packages/slack/src/export",
+  "packages/languages",
+  "packages/slack/src",
   "package-lock.json",
 ];
 

@@ -8,6 +8,7 @@ const bin = (name) => join(root, "node_modules/.bin", name);
 
 const steps = [
   ["format and lint", bin("biome"), ["check", "--error-on-warnings", "."]],
+  ["languages", process.execPath, [join(root, "scripts/languages/main.ts")]],
   ["types", bin("tsc"), ["--noEmit"]],
   ["types in a browser", bin("tsc"), ["--noEmit", "-p", "packages/client/tsconfig.browser.json"]],
   ["types of the web app", bin("tsc"), ["--noEmit", "-p", "apps/web/tsconfig.json"]],
@@ -31,7 +32,8 @@ function run([name, command, args]) {
     child.on("error", (error) => (output += error.message));
     child.on("close", (code) => {
       const seconds = ((performance.now() - started) / 1000).toFixed(1);
-      if (code !== 0) process.stdout.write(output);
+      // Untranslated texts are reported, and are no failure.
+      if (code !== 0 || name === "languages") process.stdout.write(output);
       console.log(`${code === 0 ? "ok    " : "FAILED"} ${name} (${seconds} s)`);
       resolve(code === 0);
     });

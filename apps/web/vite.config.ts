@@ -3,10 +3,11 @@ import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { brotliCompress, gzipSync } from "node:zlib";
+import { brotliCompress, constants, gzipSync } from "node:zlib";
 import react from "@vitejs/plugin-react";
 import subsetFont from "subset-font";
 import { defineConfig, type Plugin } from "vite";
+import { LANGUAGE_FILE, languageFiles } from "./language-plugin.ts";
 
 /** Writes the list of assets into the worker. That changes its bytes, so browsers update it. */
 function listOfFiles(): Plugin {
@@ -57,7 +58,9 @@ function packedFiles(): Plugin {
         const gzip = gzipSync(bytes, { level: 9 });
         if (name.endsWith(".woff2") || gzip.length >= bytes.length) return;
         writeFileSync(join(dir, `${name}.gz`), gzip);
-        writeFileSync(join(dir, `${name}.br`), await promisify(brotliCompress)(bytes));
+        // The best quality would add seconds to each build, for files that few people fetch.
+        const params = { [constants.BROTLI_PARAM_QUALITY]: LANGUAGE_FILE.test(name) ? 6 : 11 };
+        writeFileSync(join(dir, `${name}.br`), await promisify(brotliCompress)(bytes, { params }));
       });
       await Promise.all(packing);
     },
@@ -84,7 +87,14 @@ function trimmedFont(): Plugin {
 export default defineConfig({
   root: import.meta.dirname,
   logLevel: "warn",
-  plugins: [standaloneWorker(), react(), trimmedFont(), listOfFiles(), packedFiles()],
+  plugins: [
+    standaloneWorker(),
+    react(),
+    languageFiles(),
+    trimmedFont(),
+    listOfFiles(),
+    packedFiles(),
+  ],
   build: {
     target: "es2023",
     // The content security policy forbids data: URLs.
@@ -113,6 +123,10 @@ export default defineConfig({
             // What few people ever open stays out of it.
             { name: "parts", test: /\/web\/src\/(?!.*\/on-demand\/).*(?:\.tsx|\/later\.ts)$/ },
           ],
+        },
+        chunkFileNames: ({ facadeModuleId }) => {
+          const [, language] = /chrono-node\/.*\/locales\/(\w+)\//.exec(facadeModuleId ?? "") ?? [];
+          return `assets/${language ? `language-${language}-times` : "[name]"}-[hash].js`;
         },
         entryFileNames: ({ name }) =>
           name === "service-worker" ? "sw.js" : "assets/[name]-[hash].js",

@@ -8,9 +8,10 @@ import { installFeatures } from "./core/additions.tsx";
 import { refuseOtherDrops } from "./core/composer/drops.ts";
 import { App } from "./core/shell/app.tsx";
 import * as features from "./features/index.ts";
-import { direction, locale } from "./text/locale.ts";
+import { startLanguage } from "./text/language.ts";
 import { loadProblemTexts } from "./text/problem-text.ts";
 import { PageBoundary } from "./ui/boundary.tsx";
+import { InLanguage } from "./ui/in-language.tsx";
 
 const root = document.getElementById("root");
 if (root === null) throw new Error("the page has no #root");
@@ -18,13 +19,14 @@ document.getElementById("unloaded")?.remove();
 probeKeeping();
 installFeatures(Object.values(features));
 refuseOtherDrops();
-Object.assign(document.documentElement, { lang: locale, dir: direction });
-createRoot(root).render(
-  <StrictMode>
-    <PageBoundary>
-      <App />
-    </PageBoundary>
-  </StrictMode>,
+void startLanguage().then(() =>
+  createRoot(root).render(
+    <StrictMode>
+      <PageBoundary>
+        <InLanguage View={App} />
+      </PageBoundary>
+    </StrictMode>,
+  ),
 );
 
 void loadProblemTexts();

@@ -7,6 +7,7 @@ import {
   onSubscriptionDropped,
   showSignedOut,
 } from "./features/notifications/worker.ts";
+import { english, type Wording } from "./features/notifications/worker-texts.ts";
 
 declare const self: ServiceWorkerGlobalScope;
 
@@ -18,9 +19,11 @@ interface Build {
 
 const build = JSON.parse("__PARLEY_BUILD__") as Build;
 const CACHE = `parley-page-${build.version}`;
-/** Node origins, kept across versions. */
+/** Node origins and the page's language, kept across versions. */
 const NODES_CACHE = "parley-nodes";
 const NODES_KEY = "/nodes";
+const LANGUAGE_KEY = "/language";
+const LANGUAGE_FILES = "/assets/language-";
 const SHELL = "/";
 /** The page's routes. Other paths, such as `/metrics`, go to the node. */
 const PAGES =
@@ -46,7 +49,8 @@ function on<Type extends Handled>(
 
 on("install", async () => {
   const cache = await caches.open(CACHE);
-  const all = [SHELL, ...SMALL_FILES, ...build.files];
+  const common = build.files.filter((path) => !path.startsWith(LANGUAGE_FILES));
+  const all = [SHELL, ...SMALL_FILES, ...common, ...filesOf(await keptLanguage())];
   await cache.addAll(all.map((path) => new Request(path, { cache: "no-cache" })));
   await self.skipWaiting();
 });
@@ -59,15 +63,40 @@ on("activate", async () => {
   await self.clients.claim();
 });
 
-/** The page reports a sign-out, or the current nodes, for the next load's policy. */
+/** The page reports a sign-out, its language, or the current nodes, for the next load's policy. */
 on("message", async ({ data }) => {
-  if (data?.signedOut === true) return await showSignedOut();
+  if (data?.signedOut === true) return await showSignedOut(await wording());
   const cache = await caches.open(NODES_CACHE);
   if (areOrigins(data?.nodes)) await cache.put(NODES_KEY, new Response(JSON.stringify(data.nodes)));
+  if (typeof data?.language !== "string") return;
+  await cache.put(LANGUAGE_KEY, new Response(data.language));
+  const files = await caches.open(CACHE);
+  for (const path of filesOf(data.language)) if (!(await files.match(path))) await files.add(path);
 });
 
-on("push", onPush);
-on("pushsubscriptionchange", onSubscriptionDropped);
+async function keptLanguage(): Promise<string> {
+  return (await (await caches.match(LANGUAGE_KEY, { cacheName: NODES_CACHE }))?.text()) ?? "en";
+}
+
+/** The library for times names its files by the language alone, such as `pt`. */
+function filesOf(language: string): string[] {
+  const starts = [`${language}-texts`, `${language}-emoji`, `${language.split("-")[0]}-times`];
+  return build.files.filter((path) =>
+    starts.some((start) => path.startsWith(LANGUAGE_FILES + start)),
+  );
+}
+
+/** A notification must appear whatever fails, so it falls back to English. */
+async function wording(): Promise<Wording> {
+  const translated = async () => {
+    const path = filesOf(await keptLanguage()).find((one) => one.includes("-texts-"));
+    return path && (await (await caches.match(path))?.json());
+  };
+  return { ...english, ...(await translated().catch(() => {})) };
+}
+
+on("push", async (event) => onPush(event, await wording()));
+on("pushsubscriptionchange", async () => onSubscriptionDropped(await wording()));
 on("notificationclick", onNotificationClick);
 
 self.addEventListener("fetch", (event) => {

@@ -194,6 +194,7 @@ export const op: fc.Arbitrary<Op> = fc.oneof(
     jobTitle: fc.constantFrom(undefined, "", "Cook"),
     timeZone: fc.constantFrom(undefined, "Europe/Oslo", "no zone"),
     timeHidden: fc.constantFrom(undefined, true, false),
+    language: fc.constantFrom(undefined, undefined, "", "pt-BR", "../en"),
     requestId: fc.constant(""),
   }),
   op1("setStatus", {
@@ -522,6 +523,7 @@ function companyOps(): fc.Arbitrary<Op>[] {
       name: maybe(word),
       passwordsOff: choice,
       factorRule: maybe(fc.nat(4)),
+      language: fc.constantFrom(undefined, undefined, "de"),
       requestId,
     }),
     op1("setRetention", {

@@ -29,6 +29,7 @@ const TYPES: Readonly<Record<string, string>> = {
   ".svg": "image/svg+xml",
   ".png": "image/png",
   ".woff2": "font/woff2",
+  ".json": "application/json",
   ".webmanifest": "application/manifest+json",
 };
 /** Browsers ask for Brotli only over HTTPS and on loopback. */

@@ -11,6 +11,7 @@ import {
 } from "@parley/chat/notifications";
 import { STATE_VERSION_0_3_0 } from "@parley/chat/state-version";
 import type { Steps, Turn } from "@parley/jobs";
+import { bestLanguage } from "@parley/languages";
 import type { ChatJobHost, JobFactory } from "@parley/node/jobs";
 import { MailKind, type SettleMailCommand } from "@parley/protocol";
 import { confirmation, digest, invitation, type Letter, passwordLetter } from "./letters.ts";
@@ -112,14 +113,17 @@ class Mailing implements Steps {
 
   async #letterFor(mail: DueMail, missed: readonly Missed[]): Promise<Letter> {
     const { node, clock, accessCache } = this.#host;
-    const [origin, team] = [this.#origin, cachedTeam(accessCache).name || "Parley"];
+    const [origin, team] = [this.#origin, cachedTeam(accessCache)];
+    const language = bestLanguage([mail.language, team.language ?? ""]);
+    const reader = { language, team: team.name || "Parley", username: mail.username };
+    const query = language === "en" ? "" : `?language=${language}`;
     const caller = {
       identity: undefined,
       remote: "",
       deadlineMs: clock.monotonicMs() + QUORUM_MS_MAX,
     };
     const sealedLink = async (purpose: "confirm" | "unsubscribe") =>
-      `${origin}/mail/${purpose}/${await node.secrets.seal(purpose, `${mail.accountId} ${mail.to}`, caller)}`;
+      `${origin}/mail/${purpose}/${await node.secrets.seal(purpose, `${mail.accountId} ${mail.to}`, caller)}${query}`;
     const passwordLink = async () => {
       const secret = Buffer.from(node.randomBytes(24)).toString("base64url");
       const link = {
@@ -132,15 +136,14 @@ class Mailing implements Steps {
     };
     switch (mail.kind) {
       case MailKind.MAIL_KIND_DIGEST:
-        return digest(team, missed, origin, await sealedLink("unsubscribe"));
+        return digest(reader, missed, origin, await sealedLink("unsubscribe"));
       case MailKind.MAIL_KIND_CONFIRMATION:
-        return confirmation(team, mail, await sealedLink("confirm"));
+        return confirmation(reader, await sealedLink("confirm"));
       case MailKind.MAIL_KIND_PASSWORD:
-        return passwordLetter(team, mail, await passwordLink());
+        return passwordLetter(reader, await passwordLink());
       default:
-        if (cachedTeam(accessCache).passwordsOff)
-          return invitation(team, mail, origin, node.provider?.name);
-        return invitation(team, mail, await passwordLink());
+        if (team.passwordsOff) return invitation(reader, origin, node.provider?.name);
+        return invitation(reader, await passwordLink());
     }
   }
 }

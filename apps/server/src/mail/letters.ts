@@ -1,11 +1,14 @@
 // What each mail says, and its two forms. A letter holds only plain text, and `written` escapes all
 // of it. So what people wrote can't become markup.
 
-import type { DueMail, Missed } from "@parley/chat/notifications";
+import type { Missed } from "@parley/chat/notifications";
 import { cut } from "@parley/chat/text";
+import type { Language } from "@parley/languages";
 import { lineOf } from "@parley/protocol/text";
+import { attributesOf, type TextKey, textIn } from "./texts.ts";
 
 export interface Letter {
+  readonly language: Language;
   readonly subject: string;
   readonly parts: readonly Part[];
   readonly unsubscribeUrl?: string;
@@ -17,72 +20,67 @@ type Part = string | { readonly label: string; readonly url: string; readonly qu
 const DIGEST_MESSAGES_MAX = 20;
 const QUOTE_BYTES_MAX = 600;
 
+/** Whom a mail is for. */
+export interface Reader {
+  readonly language: Language;
+  readonly team: string;
+  readonly username: string;
+}
+
 export const TEST_LETTER: Letter = {
+  language: "en",
   subject: "Parley can send mail",
   parts: ["An admin asked for this test. It worked."],
 };
 
+function wordsFor({ language, team, username }: Reader) {
+  return (key: TextKey, more = {}) => textIn(language, key, { team, username, ...more });
+}
+
 /** `provider` is its name, if people sign in there. */
-export function invitation(
-  team: string,
-  { username }: DueMail,
-  url: string,
-  provider?: string,
-): Letter {
-  const how = provider
-    ? `Sign in with ${provider}.`
-    : "The link lets you choose a password. It works once, within 30 days.";
-  return {
-    subject: `You're invited to ${team}`,
-    parts: [
-      `You have an account in the chat of ${team}. Your username is ${username}.`,
-      { label: `Join ${team}`, url },
-      how,
-    ],
-  };
+export function invitation(reader: Reader, url: string, provider?: string): Letter {
+  const t = wordsFor(reader);
+  const how = provider ? t("mail.inviteProvider", { provider }) : t("mail.inviteLink");
+  const parts = [t("mail.invite"), { label: t("mail.join"), url }, how];
+  return { language: reader.language, subject: t("mail.inviteSubject"), parts };
 }
 
-export function passwordLetter(team: string, { username }: DueMail, url: string): Letter {
-  return {
-    subject: `Choose a new password for ${team}`,
-    parts: [
-      `Somebody asked for a new password for ${username}.`,
-      { label: "Choose a password", url },
-      "The link works once, within an hour. If you don't need it, ignore this mail.",
-    ],
-  };
+export function passwordLetter(reader: Reader, url: string): Letter {
+  const t = wordsFor(reader);
+  const parts = [
+    t("mail.password"),
+    { label: t("mail.passwordButton"), url },
+    t("mail.passwordLink"),
+  ];
+  return { language: reader.language, subject: t("mail.passwordSubject"), parts };
 }
 
-export function confirmation(team: string, { username }: DueMail, url: string): Letter {
-  return {
-    subject: `Confirm your address for ${team}`,
-    parts: [
-      `Is ${username} your account?`,
-      { label: "Confirm this address", url },
-      "If it isn't, ignore this mail.",
-    ],
-  };
+export function confirmation(reader: Reader, url: string): Letter {
+  const t = wordsFor(reader);
+  const parts = [t("mail.confirm"), { label: t("mail.confirmButton"), url }, t("mail.confirmNot")];
+  return { language: reader.language, subject: t("mail.confirmSubject"), parts };
 }
 
 export function digest(
-  team: string,
+  reader: Reader,
   missed: readonly Missed[],
   origin: string,
   unsubscribeUrl: string,
 ): Letter {
+  const t = wordsFor(reader);
   const shown = missed.slice(-DIGEST_MESSAGES_MAX).map(({ author, room, message }) => {
     const { roomId, seq, threadRootSeq, body, attachments } = message;
     const words = lineOf(body) || attachments.map(({ name }) => name).join(", ");
     const quote = cut(words, QUOTE_BYTES_MAX);
     return {
-      label: room ? `${author} in #${room}` : author,
+      label: room ? t("mail.inRoom", { author, room }) : author,
       url: `${origin}/r/${roomId}/${seq}${threadRootSeq ? `?thread=${threadRootSeq}` : ""}`,
       quote: quote === words ? quote : `${quote}…`,
     };
   });
-  const count = missed.length === 1 ? "a message" : `${missed.length} messages`;
-  const parts = [...shown, { label: `Open ${team}`, url: `${origin}/activity` }];
-  return { subject: `You missed ${count} in ${team}`, parts, unsubscribeUrl };
+  const parts = [...shown, { label: t("mail.open"), url: `${origin}/activity` }];
+  const subject = t("mail.digestSubject", { count: missed.length });
+  return { language: reader.language, subject, parts, unsubscribeUrl };
 }
 
 export function escaped(text: string): string {
@@ -107,16 +105,18 @@ function asText(part: Part): string {
   return [`${part.label}:`, part.quote && `> ${part.quote}`, part.url].filter(Boolean).join("\n");
 }
 
-export function written({ subject, parts, unsubscribeUrl: url }: Letter) {
-  const all = url ? [...parts, { label: "Unsubscribe", url, quote: "" }] : parts;
+export function written({ language, subject, parts, unsubscribeUrl: url }: Letter) {
+  const all = url
+    ? [...parts, { label: textIn(language, "mail.unsubscribe"), url, quote: "" }]
+    : parts;
   const oneClick = url && {
     "List-Unsubscribe": { prepared: true, value: `<${url}>` },
     "List-Unsubscribe-Post": "List-Unsubscribe=One-Click",
   };
   return {
     subject,
-    headers: { "Auto-Submitted": "auto-generated", ...oneClick },
+    headers: { "Auto-Submitted": "auto-generated", "Content-Language": language, ...oneClick },
     text: `${all.map(asText).join("\n\n")}\n`,
-    html: `<div style="${PAGE_STYLE}"><h2>${escaped(subject)}</h2>\n${all.map(asHtml).join("\n")}</div>`,
+    html: `<div ${attributesOf(language)} style="${PAGE_STYLE}"><h2>${escaped(subject)}</h2>\n${all.map(asHtml).join("\n")}</div>`,
   };
 }

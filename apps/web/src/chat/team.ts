@@ -15,6 +15,9 @@ function brandOf(name: unknown, logoVersion: unknown) {
 const [name, logoVersion] = [keptValue(KEY)].flat();
 export const brand = new ObservableValue(brandOf(name, logoVersion));
 
+/** Whether the team has had a bot since the page was opened. */
+export const hasBots = new ObservableValue(false);
+
 export function setBrand(name: string, logoVersion: number): void {
   write(KEY, name || logoVersion ? JSON.stringify([name, logoVersion]) : undefined);
   brand.set(brandOf(name, logoVersion));

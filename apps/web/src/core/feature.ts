@@ -104,7 +104,7 @@ export interface Part<Props = object> extends Ranked {
 export interface Shortcut extends Ranked {
   /** As the list of shortcuts writes them, such as "Ctrl K". They work in every layout. */
   readonly keys: string;
-  readonly about: string;
+  readonly about: () => string;
   /** Only if `keys` do not say it all. Build it on `isPressed` from `ui/keyboard.ts`. */
   readonly matches?: (event: KeyboardEvent) => boolean;
   readonly run: (open: OpenDialog, list?: ListPlace) => void;
@@ -137,7 +137,7 @@ export interface MainView extends Part {
 export interface Panel extends Part<PanelProps> {
   readonly isOpen: (route: Route) => boolean;
   /** For the way out that is offered if the panel breaks. */
-  readonly closeLabel: string;
+  readonly closeLabel: () => string;
 }
 
 export interface PanelProps extends RoomDialogProps {
@@ -153,7 +153,7 @@ export interface ListPlace {
 /** A button in a message's toolbar. On a touch screen it is an item of the menu instead. */
 export interface MessageTool extends Ranked {
   readonly icon: IconName;
-  readonly label: string;
+  readonly label: () => string;
   /** Whether the messages of a thread have it too. */
   readonly isInThreads: boolean;
   /** One of `MESSAGE_KEYS`. */
@@ -187,7 +187,7 @@ export interface Command extends Ranked {
   /** Without the slash, and the same as in the terminal chat. */
   readonly name: string;
   readonly syntax: keyof typeof COMMAND_SYNTAX;
-  readonly about: string;
+  readonly about: () => string;
   /** A string that it returns is shown to the user. */
   readonly run: (context: CommandContext, ...args: string[]) => unknown;
 }

@@ -1,7 +1,8 @@
 // All wording goes through here. Each folder of the page makes a catalogue of its own texts.
+import { isolatedIn } from "@parley/languages";
 import { createElement, Fragment, type ReactNode } from "react";
 import { piecesOf } from "./icu.ts";
-import { isPseudo } from "./locale.ts";
+import { isPseudo, locale } from "./locale.ts";
 
 /** The argument that begins "room}…" or "count, plural, …}". */
 type NameOf<Rest> = Rest extends `${infer Inside}}${string}`
@@ -23,13 +24,13 @@ export type PlainKeyOf<Texts> = {
   [Key in keyof Texts]: [SlotsOf<Texts[Key]>] extends [never] ? Key : never;
 }[keyof Texts];
 
-const RIGHT_TO_LEFT =
-  /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
-
-/** Unicode isolates keep a right-to-left value from reordering the text around it. */
+/** Keeps a value and the text around it from reordering each other. */
 export function isolated(value: string | number): string | number {
-  return typeof value === "string" && RIGHT_TO_LEFT.test(value) ? `\u2068${value}\u2069` : value;
+  return typeof value === "string" ? isolatedIn(locale.name, value) : value;
 }
+
+/** The ICU message with this key, in the page's language. */
+export const translated = (key: string, english: string): string => locale.texts[key] ?? english;
 
 /** Formats numbers and isolates right-to-left values. */
 export function filledIn(
@@ -44,19 +45,23 @@ export function filledIn(
 
 /**
  * Gives typed access to `english`, whose texts are ICU messages. `t` returns a string, and
- * `rich` takes elements as values. See VOICE.md before adding a text.
+ * `rich` takes elements as values. Call them when the text is shown, and not when a module loads,
+ * because the language can change. See VOICE.md before adding a text.
  */
 export function catalogue<const Texts extends Record<keyof Texts, string>>(english: Texts) {
+  const textOf = (key: keyof Texts) => translated(key as string, english[key]);
   return {
     english,
+    /** For a text that is filled in later, and elsewhere. */
+    unfilled: (key: keyof Texts) => (): string => textOf(key),
     t: <Key extends keyof Texts>(
       key: Key,
       ...[values]: Values<Texts[Key], string | number>
-    ): string => filledIn(english[key], values ?? {}),
+    ): string => filledIn(textOf(key), values ?? {}),
     rich: <Key extends keyof Texts>(
       key: Key,
       ...[values]: Values<Texts[Key], ReactNode>
     ): ReactNode =>
-      createElement(Fragment, null, ...piecesOf<ReactNode>(english[key], values ?? {})),
+      createElement(Fragment, null, ...piecesOf<ReactNode>(textOf(key), values ?? {})),
   };
 }

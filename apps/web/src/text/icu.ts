@@ -1,6 +1,6 @@
 // Formats ICU messages, the notation that translation tools know.
 import { IntlMessageFormat } from "intl-messageformat";
-import { formatNumber, isPseudo, tag } from "./locale.ts";
+import { formatNumber, isPseudo, locale, perLocale } from "./locale.ts";
 import { accented, CLOSE, OPEN } from "./pseudo.ts";
 
 type Elements = ReturnType<IntlMessageFormat["getAst"]>;
@@ -14,7 +14,7 @@ interface Compiled {
 }
 
 const LITERAL = 0;
-const compiled = new Map<string, Compiled>();
+const compiled = perLocale(() => new Map<string, Compiled>());
 
 function flattened(elements: Elements): Elements {
   return elements.flatMap((element) => {
@@ -24,7 +24,7 @@ function flattened(elements: Elements): Elements {
 }
 
 function compile(message: string): Compiled {
-  const format = new IntlMessageFormat(message, tag, undefined, { ignoreTag: true });
+  const format = new IntlMessageFormat(message, locale.tag, undefined, { ignoreTag: true });
   const [slots, counts] = [new Set<string>(), new Set<string>()];
   for (const element of flattened(format.getAst())) {
     if (!("value" in element)) continue;
@@ -36,8 +36,8 @@ function compile(message: string): Compiled {
 }
 
 function compiledOf(message: string): Compiled {
-  const found = compiled.get(message) ?? compile(message);
-  compiled.set(message, found);
+  const found = compiled().get(message) ?? compile(message);
+  compiled().set(message, found);
   return found;
 }
 

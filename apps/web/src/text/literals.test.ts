@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { slotsOf } from "./icu.ts";
 
 const SOURCES = fileURLToPath(new URL("../", import.meta.url));
-const CATALOGUE = /(?:^|\/)(?:audit-|worker-)?texts\.ts$/;
+const CATALOGUE = /(?:^|\/)(?:audit-|server-|worker-)?texts\.ts$/;
 
 interface Syntax {
   readonly type: string;
@@ -137,20 +137,33 @@ test.each(code)("%s says nothing but what stands in a catalogue", (file) => {
   expect(literalsIn(textOf(file))).toEqual([]);
 });
 
-// The audit log's keys come from the servers.
-test.each(catalogues.filter((file) => !file.endsWith("audit-texts.ts")))(
-  "every text of %s is said in its folder",
-  (catalogue) => {
-    const folder = catalogue === "text/texts.ts" ? "" : `${dirname(catalogue)}/`;
-    const all = code
-      .filter((file) => file.startsWith(folder))
-      .map(textOf)
-      .join("\n");
-    const keys = keysIn(catalogue);
-    expect(keys.length).toBeGreaterThan(0);
-    expect(keys.filter((key) => !all.includes(`"${key}"`))).toEqual([]);
-  },
-);
+/** The keys of the texts that are read while the module loads. */
+function earlyTextsIn(node: Syntax): string[] {
+  if (/Function|ClassBody/.test(node.type)) return [];
+  const isText = node.type === "CallExpression" && ["t", "rich"].includes(nameOf(node.callee));
+  return childrenOf(node).flatMap(isText ? textsOf : earlyTextsIn);
+}
+
+test("no text is read before it is shown, since the language can change", () => {
+  const earlyIn = (source: string) =>
+    earlyTextsIn(parseAst(source, { lang: "tsx" }) as unknown as Syntax);
+  expect(earlyIn('const one = [t("early"), () => t("late")];')).toEqual(["early"]);
+  expect(code.flatMap((file) => earlyIn(textOf(file)))).toEqual([]);
+});
+
+// The servers choose among these.
+const OF_SERVERS = /^(?:act|server|pushed)\./;
+
+test.each(catalogues)("every text of %s is said in its folder", (catalogue) => {
+  const folder = catalogue === "text/texts.ts" ? "" : `${dirname(catalogue)}/`;
+  const all = code
+    .filter((file) => file.startsWith(folder))
+    .map(textOf)
+    .join("\n");
+  const keys = keysIn(catalogue);
+  expect(keys.length).toBeGreaterThan(0);
+  expect(keys.filter((key) => !OF_SERVERS.test(key) && !all.includes(`"${key}"`))).toEqual([]);
+});
 
 test.each(catalogues)("every text of %s is an ICU message", async (catalogue) => {
   const { english } = await import(`${SOURCES}${catalogue}`);

@@ -1,63 +1,76 @@
-// The page is in English. Two pseudo-locales reveal what is not ready for translation.
+// The page's language, and the formats that go with it. Two pseudo-locales reveal what is not ready
+// for translation.
+import { baseOf, type Catalogue, directionOf, type Language } from "@parley/languages";
 import { pseudo } from "./pseudo.ts";
 
 /** The tags follow Android and Chromium. `ar-XB` is `en-XA` from right to left. */
-const LOCALES = ["en", "en-XA", "ar-XB"] as const;
-type Locale = (typeof LOCALES)[number];
-
+const PSEUDO_LOCALES = ["en-XA", "ar-XB"];
 const KEY = "parley:locale";
 
-function known(tag: string | null): Locale | undefined {
-  return LOCALES.find((one) => one === tag);
-}
-
-/** `?locale=en-XA` selects a locale for the tab's lifetime. */
-function localeOfPage(): Locale {
-  if (globalThis.document === undefined) return "en";
-  const asked = known(new URLSearchParams(location.search).get("locale"));
+/** `?locale=en-XA` selects one for the tab's lifetime, and `?locale=en` ends that. */
+function pseudoLocaleOfPage(): string | undefined {
+  if (globalThis.document === undefined) return undefined;
+  const known = (tag: string | null) => PSEUDO_LOCALES.find((one) => one === tag);
+  const asked = new URLSearchParams(location.search).get("locale");
   try {
-    if (asked !== undefined) sessionStorage.setItem(KEY, asked);
-    return asked ?? known(sessionStorage.getItem(KEY)) ?? "en";
+    if (asked !== null) sessionStorage.setItem(KEY, asked);
+    return known(sessionStorage.getItem(KEY));
   } catch {
     // Storage is blocked.
-    return asked ?? "en";
+    return known(asked);
   }
 }
 
-export const locale = localeOfPage();
-export const isPseudo = locale !== "en";
-export const direction = locale === "ar-XB" ? "rtl" : "ltr";
+const pseudoLocale = pseudoLocaleOfPage();
+export const isPseudo = pseudoLocale !== undefined;
 
-/** English with the device's regional formats, such as a 24-hour clock in Germany. */
-function tagOfFormats(): string {
-  const own = globalThis.navigator?.language;
-  if (own === undefined || own.startsWith("en")) return own ?? "en";
+/** The language with the device's regional formats, such as English with Germany's clock. */
+function tagOfFormats(language: Language): string {
+  const own = globalThis.navigator?.language ?? language;
   try {
-    const { region } = new Intl.Locale(own).maximize();
-    return region === undefined ? "en" : `en-${region}`;
+    const device = new Intl.Locale(own);
+    if (device.language === baseOf(language)) return device.baseName;
+    const { region } = device.maximize();
+    return language === "en" && region !== undefined ? `en-${region}` : language;
   } catch {
-    return "en";
+    return language;
   }
 }
 
-export const tag = tagOfFormats();
-/** Made at first use: in a new tab, Chromium takes tens of milliseconds for it. */
-let lists: Intl.ListFormat | undefined;
+function localeOf(language: Language, texts: Catalogue) {
+  const name = pseudoLocale ?? language;
+  return { language, texts, name, tag: tagOfFormats(language), direction: directionOf(name) };
+}
 
-export const formatNumber = new Intl.NumberFormat(tag).format;
+/** It is replaced as a whole, so read it when it is needed, and keep nothing of it. */
+export let locale = localeOf("en", {});
+
+/** See `language.ts`, which also tells the page. */
+export function setLocale(language: Language, texts: Catalogue): void {
+  locale = localeOf(language, texts);
+}
+
+/** Made at first use in each locale: in a new tab, Chromium takes tens of milliseconds for one. */
+export function perLocale<Made>(make: (tag: string) => Made): () => Made {
+  let kept: { readonly of: typeof locale; readonly made: Made } | undefined;
+  return () => {
+    if (kept?.of !== locale) kept = { of: locale, made: make(locale.tag) };
+    return kept.made;
+  };
+}
+
+const numbers = perLocale((tag) => new Intl.NumberFormat(tag));
+/** The English texts have no comma before "and". */
+const lists = perLocale((tag) => new Intl.ListFormat(baseOf(tag) === "en" ? "en-GB" : tag));
+
+export const formatNumber = (value: number): string => numbers().format(value);
 
 export function formatList(items: readonly string[]): string {
-  if (items.length < 2) return items.join();
-  lists ??= new Intl.ListFormat("en-GB");
-  return lists.format(items);
+  return items.length < 2 ? items.join() : lists().format(items);
 }
 
 /** Formats Unix milliseconds in this device's time zone. */
 export function dateFormat(options: Intl.DateTimeFormatOptions): (ms: number) => string {
-  // Formats are dear to make, and the first screen needs few of them.
-  let format: Intl.DateTimeFormat | undefined;
-  return (ms) => {
-    format ??= new Intl.DateTimeFormat(tag, options);
-    return isPseudo ? pseudo([format.format(ms)]) : format.format(ms);
-  };
+  const format = perLocale((tag) => new Intl.DateTimeFormat(tag, options));
+  return (ms) => (isPseudo ? pseudo([format().format(ms)]) : format().format(ms));
 }

@@ -4,12 +4,13 @@
 import { ObservableValue, type Reason, type Subject } from "@parley/client/browser";
 import { filledIn } from "./catalogue.ts";
 import type { Problem } from "./problems.ts";
+import { inPageLanguage } from "./server-words.ts";
 import { t } from "./texts.ts";
 
 let texts: typeof import("./problems.ts") | undefined;
 
 /** A feature's texts for errors, by reason and subject. `english-problems.ts` names the slots. */
-export type ProblemTexts = Partial<Record<Reason, Partial<Record<Subject, string>>>>;
+export type ProblemTexts = Partial<Record<Reason, Partial<Record<Subject, () => string>>>>;
 
 /** Why no server is connected; empty while one is. It then explains the requests that fail. */
 export const outage = new ObservableValue<"" | "offline" | "unreachable">("");
@@ -52,8 +53,13 @@ export function problemText(cause: unknown): string {
     const what = t(why === "offline" ? "outage.offline" : "outage.unreachable");
     return t(problem.subject === "write" ? "outage.unsure" : "outage.again", { what });
   }
-  const saying = texts?.sayingOf(problem, ofFeatures);
-  return saying === undefined ? inOwnWords(problem.message) : filledIn(saying.text, saying.values);
+  const message = inPageLanguage(problem.message);
+  const { reason, subject, limit, named, retryAfterMs } = problem;
+  const saying = texts?.sayingOf(
+    { reason, subject, limit, named, retryAfterMs, message },
+    ofFeatures,
+  );
+  return saying === undefined ? inOwnWords(message) : filledIn(saying.text, saying.values);
 }
 
 function isProblem(cause: unknown): cause is Problem {

@@ -1,5 +1,6 @@
 // Maps an error's reason and subject to a text. Loaded lazily by problem-text.ts.
 import type { Reason, Subject } from "@parley/client/browser";
+import { translated } from "./catalogue.ts";
 import { englishProblems } from "./english-problems.ts";
 import { slotsOf } from "./icu.ts";
 import { dateFormat } from "./locale.ts";
@@ -200,9 +201,13 @@ export function sayingOf(
     count: Math.max(1, Math.ceil(retryAfterMs / 1000)),
   };
   const [ofFeature] = ofFeatures.flatMap((texts) => own(own(texts, reason) ?? {}, subject) ?? []);
-  const text = ofFeature ?? englishProblems[own(choice, subject) ?? choice.other];
+  const text = ofFeature?.() ?? textOf(own(choice, subject) ?? choice.other);
   // An error may lack a value that its text needs, or have one that can't be shown.
-  return { text: canFill(text, values) ? text : englishProblems[choice.other], values };
+  return { text: canFill(text, values) ? text : textOf(choice.other), values };
+}
+
+function textOf(key: ProblemKey): string {
+  return translated(`problem.${key}`, englishProblems[key]);
 }
 
 function canFill(text: string, values: Saying["values"]): boolean {

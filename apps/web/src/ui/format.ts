@@ -6,7 +6,7 @@ import {
   unreadOf as unreadInAll,
 } from "@parley/client/browser";
 import { isolated } from "../text/catalogue.ts";
-import { dateFormat } from "../text/locale.ts";
+import { dateFormat, perLocale } from "../text/locale.ts";
 import { t } from "../text/texts.ts";
 
 export const HOUR_MS = 60 * 60 * 1000;
@@ -95,7 +95,8 @@ export function initialsOf(name: string): string {
 }
 
 /** Much faster than `localeCompare`. */
-export const compareNames = new Intl.Collator().compare;
+const collator = perLocale((tag) => new Intl.Collator(tag));
+export const compareNames = (one: string, other: string): number => collator().compare(one, other);
 
 export function isDirect(room: Room): boolean {
   return room.visibility === RoomVisibility.ROOM_VISIBILITY_DIRECT;

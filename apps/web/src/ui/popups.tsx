@@ -10,7 +10,7 @@ import {
   useState,
 } from "react";
 import { createPortal, flushSync } from "react-dom";
-import { direction } from "../text/locale.ts";
+import { locale } from "../text/locale.ts";
 import type { MenuContent } from "./menu.tsx";
 import { CloseContext, MenuEntries } from "./menu-entry.tsx";
 import { focusFirst } from "./modal.tsx";
@@ -100,7 +100,7 @@ function enter({ target, currentTarget: menu, relatedTarget }: FocusEvent<HTMLEl
 export function MenuPopup({ items, children, className = "", ...props }: MenuContent & PopupProps) {
   const { close, content, layer, spot } = usePopup(props);
   return layer(
-    <RadixMenu.Root open modal={false} dir={direction}>
+    <RadixMenu.Root open modal={false} dir={locale.direction}>
       <RadixMenu.Trigger asChild>{spot}</RadixMenu.Trigger>
       <RadixMenu.Content
         className={`popup menu ${className}`}

@@ -1,6 +1,6 @@
 import { Content, List, Root, Trigger } from "@radix-ui/react-tabs";
 import { Activity, type ReactNode, useState } from "react";
-import { direction } from "../text/locale.ts";
+import { locale } from "../text/locale.ts";
 
 interface TabsProps {
   readonly tabs: readonly (readonly [label: string, content: ReactNode] | false)[];
@@ -20,7 +20,7 @@ export function Tabs({ tabs, initial }: TabsProps) {
       className="tabs"
       value={encodeURI(open)}
       onValueChange={(value) => visit(decodeURI(value))}
-      dir={direction}
+      dir={locale.direction}
     >
       <List>
         {shown.map(([label]) => (

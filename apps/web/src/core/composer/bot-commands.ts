@@ -10,7 +10,7 @@ export async function botCommandsIn({ client }: Chat, roomId: number): Promise<C
   return commands.map(({ name, about }) => ({
     rank: 0,
     name,
-    about,
+    about: () => about,
     syntax: "lines",
     run: ({ threadRootSeq }, text = "") =>
       client.call("runCommand", { roomId, threadRootSeq, name, text }),

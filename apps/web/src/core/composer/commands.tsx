@@ -27,14 +27,14 @@ const HELP: Command = {
   rank: 0,
   name: "help",
   syntax: "none",
-  about: t("command.help"),
+  about: () => t("command.help"),
   run: ({ open }) => open(Help, { isOfRoom: true }),
 };
 
 /** `runCommand` gives back what they make of the text. */
 const SHAPING: readonly Command[] = [
-  { rank: 0, name: "me", syntax: "lines", about: t("command.me"), run: () => {} },
-  { rank: 0, name: "shrug", syntax: "lines", about: t("command.shrug"), run: () => {} },
+  { rank: 0, name: "me", syntax: "lines", about: () => t("command.me"), run: () => {} },
+  { rank: 0, name: "shrug", syntax: "lines", about: () => t("command.shrug"), run: () => {} },
 ];
 
 /** With those of the room's bots, unless `roomId` is 0. */
@@ -81,7 +81,7 @@ function Help({ room, onClose }: DialogProps) {
         {commands.map((one) => (
           <div key={one.name}>
             <dt dir="ltr">{usageOf(one)}</dt>
-            <dd className="soft">{one.about}</dd>
+            <dd className="soft">{one.about()}</dd>
           </div>
         ))}
       </dl>

@@ -105,7 +105,7 @@ function useOffers(roomId: number, token: string, isCommand: boolean): readonly 
     }
     case "/":
       return best(
-        commands.map((one) => ({ word: `/${one.name}`, name: usageOf(one), hint: one.about })),
+        commands.map((one) => ({ word: `/${one.name}`, name: usageOf(one), hint: one.about() })),
       );
     case ":":
       return (findEmoji?.(typed.toLowerCase()) ?? []).map(({ emoji, names }) => {

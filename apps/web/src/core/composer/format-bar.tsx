@@ -1,6 +1,6 @@
 import { type KeyboardEvent, type MouseEvent, useState } from "react";
 import { keyNames } from "../../text/keys.ts";
-import { direction } from "../../text/locale.ts";
+import { locale } from "../../text/locale.ts";
 import { IconButton } from "../../ui/icon.tsx";
 import { isPressed } from "../../ui/keyboard.ts";
 import { edit } from "./edits.ts";
@@ -39,7 +39,7 @@ export function FormatBar({ field }: { readonly field: FieldRef }) {
   const [current, setCurrent] = useState(0);
   const onKeyDown = ({ key, currentTarget }: KeyboardEvent) => {
     if (key !== "ArrowLeft" && key !== "ArrowRight") return;
-    const step = (key === "ArrowRight") === (direction === "ltr") ? 1 : -1;
+    const step = (key === "ArrowRight") === (locale.direction === "ltr") ? 1 : -1;
     [...currentTarget.querySelectorAll("button")].at((current + step) % BUTTONS.length)?.focus();
   };
   return (

@@ -2,10 +2,11 @@
 
 import { LIMITS } from "@parley/client/browser";
 import { isCodeOpen } from "@parley/protocol/text";
-import { memo, type Ref, useEffect, useImperativeHandle, useRef, useState } from "react";
+import { type Ref, useEffect, useImperativeHandle, useRef, useState } from "react";
 import { EmojiPopover } from "../../ui/emoji/emoji-popover.tsx";
 import { withEmoji } from "../../ui/emoji/with-emoji.ts";
 import { IconButton } from "../../ui/icon.tsx";
+import { memo } from "../../ui/in-language.tsx";
 import { isPressed } from "../../ui/keyboard.ts";
 import { tableOf } from "./cells.ts";
 import { useCompletion } from "./completion.tsx";

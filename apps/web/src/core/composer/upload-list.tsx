@@ -1,5 +1,5 @@
 import { LIMITS } from "@parley/client/browser";
-import { memo, useEffect, useState } from "react";
+import { useEffect, useState } from "react";
 import { isHopeless } from "../../chat/network.ts";
 import { pictureOf } from "../../chat/pictures.ts";
 import type { Upload, Uploads } from "../../chat/uploads.ts";
@@ -8,6 +8,7 @@ import { FileIcon } from "../../ui/file-icon.tsx";
 import { fileSize, plainName } from "../../ui/format.ts";
 import { useLoaded, useProblemText, useStore } from "../../ui/hooks.ts";
 import { IconButton } from "../../ui/icon.tsx";
+import { memo } from "../../ui/in-language.tsx";
 import { Markdown } from "../../ui/markdown/markdown.tsx";
 import { Alert, QuietButton, Status } from "../../ui/parts.tsx";
 import { Avatar } from "../people/avatar.tsx";

@@ -1,4 +1,5 @@
 // A bot's card. Its texts are drawn as they are, so nothing that a sender wrote can become markup.
+
 import {
   type Card,
   type CardButton,
@@ -13,6 +14,7 @@ import {
 } from "@parley/client/browser";
 import { createElement, Fragment, type ReactNode, useState } from "react";
 import { formatList } from "../../text/locale.ts";
+import { inPageLanguage } from "../../text/server-words.ts";
 import { useAccount, useChat } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
 import { withCustomEmoji } from "../../ui/emoji/shown-emoji.tsx";
@@ -78,7 +80,8 @@ function partOf({ kind, spans, rows, buttons }: CardPart, place: Choosing): Reac
     case CardPartKind.CARD_PART_KIND_HEADING:
       return <p className="heading">{words}</p>;
     case CardPartKind.CARD_PART_KIND_NOTE:
-      return <p className="note">{words}</p>;
+      // Some notes are Parley's own, such as that a message was cut.
+      return <p className="note">{inPageLanguage(text) === text ? words : inPageLanguage(text)}</p>;
     case CardPartKind.CARD_PART_KIND_DIVIDER:
       return <hr />;
     case CardPartKind.CARD_PART_KIND_FIELDS:

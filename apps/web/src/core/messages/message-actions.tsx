@@ -37,7 +37,7 @@ export function MessageActions({ message, acts }: ActionProps) {
           acts.open("emoji", message, event.currentTarget),
         )}
       {acts.isMember && button("reply", t("message.reply"), () => acts.reply(message))}
-      {tools.map(({ icon, label, run }) => button(icon, label, () => run(message)))}
+      {tools.map(({ icon, label, run }) => button(icon, label(), () => run(message)))}
       {button("more", t("message.more"), (event) =>
         acts.open("menu", message, event.currentTarget),
       )}

@@ -74,7 +74,11 @@ function useItems({ kind, message, room, anchor, acts, run }: MessagePopupProps)
       acts.isMember &&
       item("react", "message.reactOther", () => acts.open("emoji", message, anchor)),
     isSheet && acts.isMember && item("reply", "message.reply", () => acts.reply(message)),
-    ...(isSheet ? tools : []).map((tool) => ({ ...tool, onSelect: () => tool.run(message) })),
+    ...(isSheet ? tools : []).map((tool) => ({
+      ...tool,
+      label: tool.label(),
+      onSelect: () => tool.run(message),
+    })),
     acts.isMember &&
       message.authorId === accountId &&
       item("edit", "message.edit", () => acts.edit(message)),

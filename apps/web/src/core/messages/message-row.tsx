@@ -1,7 +1,8 @@
 import { type Message, mentionsAccount } from "@parley/client/browser";
-import { type KeyboardEvent, memo, type SyntheticEvent, useState } from "react";
+import { type KeyboardEvent, type SyntheticEvent, useState } from "react";
 import { useAuthor, useBlocked, useChat } from "../../ui/chat-context.ts";
 import { fullTime, isSameName, plainName } from "../../ui/format.ts";
+import { memo } from "../../ui/in-language.tsx";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useLongPress } from "../../ui/long-press.ts";
 import { Button } from "../../ui/parts.tsx";

@@ -1,8 +1,9 @@
 import type { Message, OutboxItem } from "@parley/client/browser";
-import { memo, useSyncExternalStore } from "react";
+import { useSyncExternalStore } from "react";
 import { useChat, useClient } from "../../ui/chat-context.ts";
 import { useProblemText } from "../../ui/hooks.ts";
 import { Icon } from "../../ui/icon.tsx";
+import { memo } from "../../ui/in-language.tsx";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { Markdown } from "../../ui/markdown/markdown.tsx";
 import { Alert, Button } from "../../ui/parts.tsx";

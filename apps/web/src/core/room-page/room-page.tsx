@@ -41,7 +41,7 @@ export function RoomPage({ room, route }: { readonly room: Room; readonly route:
   };
   const brokenPanel = (again: () => void) => (
     <WentWrong onAgain={again}>
-      {panel && <QuietButton label={panel.closeLabel} onClick={closePanel} />}
+      {panel && <QuietButton label={panel.closeLabel()} onClick={closePanel} />}
     </WentWrong>
   );
   return (

@@ -12,20 +12,21 @@ import { useRefresh } from "../../ui/refresh.ts";
 import type { RoomPartProps } from "./room-panel.tsx";
 import { t } from "./texts.ts";
 
-const DURATIONS: readonly [number, string][] = [
+const durations = (): readonly [number, string][] => [
   [DAY_MS, t("links.day")],
   [7 * DAY_MS, t("links.week")],
   [0, t("links.always")],
 ];
-const ROLES = [
-  ["member", t("links.member")],
-  ["guest", t("links.guest")],
-] as const;
-const REVOKING = {
+const roles = () =>
+  [
+    ["member", t("links.member")],
+    ["guest", t("links.guest")],
+  ] as const;
+const revoking = () => ({
   title: t("links.revokeQuestion"),
   text: t("links.revokeText"),
   action: t("links.revoke"),
-};
+});
 const REFRESH_MS = 5_000;
 
 export function InviteLinks({ room: { id: roomId, visibility }, run }: RoomPartProps) {
@@ -51,18 +52,18 @@ export function InviteLinks({ room: { id: roomId, visibility }, run }: RoomPartP
     await reload();
   };
   const revoke = async (inviteId: number) =>
-    (await confirm(REVOKING)) &&
+    (await confirm(revoking())) &&
     run(() => client.call("revokeInvite", { inviteId }).then(reload), t("links.revoked"));
   return (
     <>
       <p className="soft">{t("links.what")}</p>
       {hasRoles && (
-        <Choice label={t("links.role")} value={role} options={ROLES} onChange={setChosen} />
+        <Choice label={t("links.role")} value={role} options={roles()} onChange={setChosen} />
       )}
       <p className={role === "member" ? "notice" : undefined}>
         {t(role === "member" ? "links.memberGrant" : "links.guestGrant")}
       </p>
-      <Choice label={t("links.duration")} value={ttlMs} options={DURATIONS} onChange={setTtlMs} />
+      <Choice label={t("links.duration")} value={ttlMs} options={durations()} onChange={setTtlMs} />
       <PrimaryButton label={t("links.make")} onClick={() => run(create, t("links.made"))} />
       {link !== "" && (
         <div className="line">

@@ -13,16 +13,28 @@ const LISTED_MAX = 30;
 
 export const additions: LaterAdditions = {
   commands: [
-    { rank: 20, name: "join", syntax: "name", about: t("command.join"), run: join },
-    { rank: 30, name: "invite", syntax: "person", about: t("command.invite"), run: invite },
-    { rank: 70, name: "topic", syntax: "text", about: t("command.topic"), run: setTopic },
-    { rank: 80, name: "mute", syntax: "off", about: t("command.mute"), run: prefers("muted") },
-    { rank: 90, name: "leave", syntax: "none", about: t("members.leave"), run: leave },
-    { rank: 100, name: "create", syntax: "newRoom", about: t("command.create"), run: create },
-    { rank: 110, name: "rename", syntax: "name", about: t("command.rename"), run: rename },
-    { rank: 120, name: "star", syntax: "off", about: t("command.star"), run: prefers("starred") },
-    { rank: 130, name: "who", syntax: "none", about: t("command.who"), run: listMembers },
-    { rank: 160, name: "rooms", syntax: "none", about: t("command.rooms"), run: browse },
+    { rank: 20, name: "join", syntax: "name", about: () => t("command.join"), run: join },
+    { rank: 30, name: "invite", syntax: "person", about: () => t("command.invite"), run: invite },
+    { rank: 70, name: "topic", syntax: "text", about: () => t("command.topic"), run: setTopic },
+    {
+      rank: 80,
+      name: "mute",
+      syntax: "off",
+      about: () => t("command.mute"),
+      run: prefers("muted"),
+    },
+    { rank: 90, name: "leave", syntax: "none", about: () => t("members.leave"), run: leave },
+    { rank: 100, name: "create", syntax: "newRoom", about: () => t("command.create"), run: create },
+    { rank: 110, name: "rename", syntax: "name", about: () => t("command.rename"), run: rename },
+    {
+      rank: 120,
+      name: "star",
+      syntax: "off",
+      about: () => t("command.star"),
+      run: prefers("starred"),
+    },
+    { rank: 130, name: "who", syntax: "none", about: () => t("command.who"), run: listMembers },
+    { rank: 160, name: "rooms", syntax: "none", about: () => t("command.rooms"), run: browse },
   ],
 };
 

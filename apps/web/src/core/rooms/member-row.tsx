@@ -17,17 +17,18 @@ import { Person } from "../people/person.tsx";
 import type { RoomPartProps } from "./room-panel.tsx";
 import { t } from "./texts.ts";
 
-const ROLES = [
+const roleTexts = () => [
   { role: RoomRole.ROOM_ROLE_MEMBER, name: "", label: t("members.makeMember") },
   { role: RoomRole.ROOM_ROLE_ADMIN, name: t("members.admin"), label: t("members.makeAdmin") },
   { role: RoomRole.ROOM_ROLE_OWNER, name: t("members.owner"), label: t("members.makeOwner") },
 ];
-const MUTES = [
-  [HOUR_MS, t("members.hour")],
-  [DAY_MS, t("members.day")],
-  [7 * DAY_MS, t("members.week")],
-  [0, t("members.always")],
-] as const;
+const mutes = () =>
+  [
+    [HOUR_MS, t("members.hour")],
+    [DAY_MS, t("members.day")],
+    [7 * DAY_MS, t("members.week")],
+    [0, t("members.always")],
+  ] as const;
 
 interface MemberProps extends RoomPartProps {
   readonly member: RoomMember;
@@ -40,7 +41,7 @@ export function MemberRow(props: MemberProps) {
   if (account === undefined) return null;
   const nowMs = serverNowMs(chat);
   const isMuted = mayNotWrite(props.member, nowMs);
-  const roleName = ROLES.find((one) => one.role === role)?.name ?? "";
+  const roleName = roleTexts().find((one) => one.role === role)?.name ?? "";
   const muted =
     untilMs > 0
       ? t("members.mutedUntil", { when: momentName(untilMs, nowMs) })
@@ -87,7 +88,7 @@ function Actions(props: MemberProps & { readonly account: Account; readonly isMu
     await run(() => client.call("setRole", { ...target, role }), t("members.done"));
   };
   // Servers let nobody promote or write to a deactivated account.
-  const roles = ROLES.filter(
+  const roles = roleTexts().filter(
     ({ role }) => isRoomOwner(room) && (deactivated ? role < member.role : role !== member.role),
   );
   const outranks = isRoomAdmin(room) && member.role < room.role;
@@ -123,7 +124,7 @@ function Actions(props: MemberProps & { readonly account: Account; readonly isMu
       {isMuting && (
         <MenuPopup
           label={t("members.mute")}
-          items={MUTES.map(([ms, label]) => ({ label, onSelect: () => mute(ms) }))}
+          items={mutes().map(([ms, label]) => ({ label, onSelect: () => mute(ms) }))}
           onClose={() => setMuting(false)}
         />
       )}

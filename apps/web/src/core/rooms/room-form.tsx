@@ -17,11 +17,11 @@ import { t } from "./texts.ts";
 const { ROOM_HISTORY_FROM_JOINING, ROOM_HISTORY_OPEN } = RoomHistory;
 const { ROOM_VISIBILITY_PRIVATE: PRIVATE, ROOM_VISIBILITY_PUBLIC: PUBLIC } = RoomVisibility;
 
-export const OPENING_HISTORY = {
+export const openingHistoryTexts = () => ({
   title: t("members.confirmHistory"),
   text: t("members.historyText"),
   action: t("members.openHistory"),
-};
+});
 
 export function NewRoom({ onClose }: Closable) {
   const { client } = useChat();
@@ -128,7 +128,7 @@ function Access({ room, run }: RoomPartProps) {
         <Switch
           label={t("members.historyOpen")}
           checked={room.historyOpen}
-          onChange={() => update({ history }, !room.historyOpen && OPENING_HISTORY)}
+          onChange={() => update({ history }, !room.historyOpen && openingHistoryTexts())}
         />
       )}
     </>

@@ -1,13 +1,13 @@
 import type { LaterAdditions } from "../feature.ts";
 import { ReadOrClose } from "./menus.tsx";
 import { RoomKeys } from "./room-keys.ts";
-import { english } from "./texts.ts";
+import { unfilled } from "./texts.ts";
 
 export const additions: LaterAdditions = {
   background: [{ rank: 3, View: RoomKeys }],
   roomMenu: [{ rank: 3, View: ReadOrClose }],
   problems: {
-    LIMIT_REACHED: { sections: english["section.limit"] },
-    INVALID_ARGUMENT: { sections: english["section.gone"] },
+    LIMIT_REACHED: { sections: unfilled("section.limit") },
+    INVALID_ARGUMENT: { sections: unfilled("section.gone") },
   },
 };

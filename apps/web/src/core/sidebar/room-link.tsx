@@ -1,10 +1,11 @@
 // There may be thousands of these, so their props are minimal and stable.
 import { type Account, addressedIn, type Room } from "@parley/client/browser";
-import { type KeyboardEvent, type MouseEvent, memo } from "react";
+import type { KeyboardEvent, MouseEvent } from "react";
 import { isolated } from "../../text/catalogue.ts";
 import { useChat, usePresent } from "../../ui/chat-context.ts";
 import { isUnread, mentionsOf, peerOf, personName, roomName, waitingIn } from "../../ui/format.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
+import { memo } from "../../ui/in-language.tsx";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useLongPress } from "../../ui/long-press.ts";
 import { linkTo } from "../../ui/route.ts";

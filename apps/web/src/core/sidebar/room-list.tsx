@@ -1,7 +1,6 @@
 // The sidebar's sections. `sections.ts` decides what is in them.
 import type { Room, Sidebar } from "@parley/client/browser";
 import {
-  memo,
   type ReactNode,
   useEffect,
   useLayoutEffect,
@@ -16,6 +15,7 @@ import { useChat, useIsGuest, useRooms, useShown } from "../../ui/chat-context.t
 import { isDirect, isUnread, peerOf, plainName } from "../../ui/format.ts";
 import { type Run, useIsPhone } from "../../ui/hooks.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
+import { memo, useLanguage } from "../../ui/in-language.tsx";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import { QuietButton } from "../../ui/parts.tsx";
@@ -139,7 +139,9 @@ function useSections(openRoomId: number, isAiming: boolean, listsAll: boolean) {
     idsOf(rooms.filter(({ id }) => id !== openRoomId && isDrafted(id))),
   );
   useShown(rooms.flatMap((room) => peerOf(room)?.id ?? []));
-  const named = useMemo(() => byName(rooms, accountId), [rooms, accountId]);
+  const language = useLanguage();
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each language has its own order
+  const named = useMemo(() => byName(rooms, accountId), [rooms, accountId, language]);
   const isPhone = useIsPhone();
   const sorted = isPhone ? byActivity(named, newestMs) : named;
   const talks = named.filter((room) => isDirect(room) && !room.starred && isInUse(room, sidebar));

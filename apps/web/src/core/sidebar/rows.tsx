@@ -1,9 +1,10 @@
 // The rows of one list of rooms, and the one menu that they share.
 import type { Room } from "@parley/client/browser";
-import { memo, useCallback, useState, useSyncExternalStore } from "react";
+import { useCallback, useState, useSyncExternalStore } from "react";
 import { draftedRooms } from "../../chat/local-storage.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { type Run, useIsOnScreen, useIsPhone } from "../../ui/hooks.ts";
+import { memo } from "../../ui/in-language.tsx";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { RoomLink, type RoomLinkProps } from "./room-link.tsx";
 

@@ -1,8 +1,8 @@
-import { memo } from "react";
 import { brand } from "../../chat/team.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { useAction, useIsPhone, useStore } from "../../ui/hooks.ts";
 import { IconButton } from "../../ui/icon.tsx";
+import { memo } from "../../ui/in-language.tsx";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { useMenu } from "../../ui/menu.tsx";
 import { useOpenDialog } from "../../ui/open-dialog.ts";

@@ -1,7 +1,7 @@
 import { catalogue } from "../../text/catalogue.ts";
 import { english as shared } from "../../text/texts.ts";
 
-export const { english, t, rich } = catalogue({
+export const { english, t, rich, unfilled } = catalogue({
   ...shared,
   "sidebar.label": "Rooms and people",
   "sidebar.home": "Home",

@@ -2,7 +2,7 @@
 import type { Attachment } from "@parley/client/browser";
 import { type ComponentProps, useRef, useState } from "react";
 import { flushSync } from "react-dom";
-import { direction } from "../../text/locale.ts";
+import { locale } from "../../text/locale.ts";
 import { plainName } from "../../ui/format.ts";
 import { useAction, useWindowEvent } from "../../ui/hooks.ts";
 import { IconButton } from "../../ui/icon.tsx";
@@ -31,7 +31,7 @@ export function PictureDialog({ files, first, onClose }: PictureDialogProps) {
     setIsZoomed(false);
   };
   // While zoomed in, keys and fingers pan instead.
-  const swipe = useSideways((by) => isZoomed || step(direction === "rtl" ? -by : by));
+  const swipe = useSideways((by) => isZoomed || step(locale.direction === "rtl" ? -by : by));
   const zoom = () => {
     flushSync(() => setIsZoomed(!isZoomed));
     stage.current?.firstElementChild?.scrollIntoView({ block: "center", inline: "center" });

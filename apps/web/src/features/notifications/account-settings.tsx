@@ -25,12 +25,13 @@ import { PauseChoice } from "./pause.tsx";
 import { notificationsOf } from "./state.ts";
 import { t } from "./texts.ts";
 
-const LEVEL_OPTIONS = [
-  [LEVELS.all, t("level.all")],
-  [LEVELS.personal, t("level.personal")],
-  [LEVELS.mentions, t("level.mentions")],
-  [LEVELS.nothing, t("level.nothing")],
-] as const;
+const levelOptions = () =>
+  [
+    [LEVELS.all, t("level.all")],
+    [LEVELS.personal, t("level.personal")],
+    [LEVELS.mentions, t("level.mentions")],
+    [LEVELS.nothing, t("level.nothing")],
+  ] as const;
 const HALF_HOURS = Array.from({ length: 48 }, (_, at) => at * 30);
 const WEEK = [1, 2, 3, 4, 5, 6, 7];
 const NIGHT = { startMinute: 22 * 60, endMinute: 7 * 60 };
@@ -63,7 +64,7 @@ export function AccountSettings({ run }: SettingProps) {
       <Choice<NotificationLevel>
         label={t("settings.notify")}
         value={defaultLevel(settings, choice === "all")}
-        options={isShared ? LEVEL_OPTIONS : LEVEL_OPTIONS.slice(0, 2)}
+        options={isShared ? levelOptions() : levelOptions().slice(0, 2)}
         onChange={choose}
       />
       {isShared && <Keywords settings={settings} change={change} />}

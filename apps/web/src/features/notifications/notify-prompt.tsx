@@ -13,7 +13,7 @@ import {
   stopOffering,
 } from "./notify-choice.ts";
 import { pushStatus } from "./push.ts";
-import { PUSH_PROBLEMS } from "./push-settings.tsx";
+import { pushProblemTexts } from "./push-settings.tsx";
 import { t } from "./texts.ts";
 
 /** Offers notifications once there is a reason: the user has written, or was written to. */
@@ -35,7 +35,7 @@ export function NotifyPrompt() {
     return (
       <div className="banner offer">
         <Icon name="bell" />
-        <span role="alert">{PUSH_PROBLEMS[push]}</span>
+        <span role="alert">{pushProblemTexts()[push]}</span>
         <QuietButton label={t("push.dismiss")} onClick={() => setAccepted(false)} />
       </div>
     );

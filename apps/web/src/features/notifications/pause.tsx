@@ -13,12 +13,13 @@ import { keepQuiet, type Quiet, quietEndMs, quietUntil } from "./notify-choice.t
 import { notificationsOf } from "./state.ts";
 import { t } from "./texts.ts";
 
-const PAUSES = [
-  ["halfHour", t("settings.quietHalfHour")],
-  ["hour", t("settings.quietHour")],
-  ["morning", t("settings.quietMorning")],
-  ["always", t("settings.quietAlways")],
-] as const;
+const pauseTexts = () =>
+  [
+    ["halfHour", t("settings.quietHalfHour")],
+    ["hour", t("settings.quietHour")],
+    ["morning", t("settings.quietMorning")],
+    ["always", t("settings.quietAlways")],
+  ] as const;
 
 function usePause() {
   const chat = useChat();
@@ -42,7 +43,7 @@ export function AvailabilityMenu() {
   const { choose } = usePause();
   const away = useOwnAccount((account) => account.away);
   const setAway = () => client.call("setAway", { away: !away }).catch(toastProblem);
-  const pauses = PAUSES.map(([choice, label]) => ({ label, onSelect: () => choose(choice) }));
+  const pauses = pauseTexts().map(([choice, label]) => ({ label, onSelect: () => choose(choice) }));
   const label = t(away ? "away.end" : "away.begin");
   const items = [
     ...pauses,
@@ -80,7 +81,7 @@ export function AvailabilityLine() {
 
 export function PauseChoice() {
   const { isPaused, when, choose } = usePause();
-  const options = [["off", t("settings.quietOff")], ...PAUSES] as const;
+  const options = [["off", t("settings.quietOff")], ...pauseTexts()] as const;
   return (
     <Choice<Quiet | "on" | "off">
       label={t("settings.quiet")}

@@ -6,17 +6,18 @@ import { choosePush, notifySettings, pushChoice } from "./notify-choice.ts";
 import { type PushState, pushStatus } from "./push.ts";
 import { t } from "./texts.ts";
 
-export const PUSH_PROBLEMS: Partial<Record<PushState, string>> = {
+export const pushProblemTexts = (): Partial<Record<PushState, string>> => ({
   unsaved: t("push.unsaved"),
   failing: t("push.failing"),
   blocked: t("push.blocked"),
   refused: t("push.refused"),
-};
+});
 
 export function PushSettings() {
   const state = useStore(pushStatus);
   const isOn = useSyncExternalStore(notifySettings.subscribe, pushChoice) === true;
   const isUnavailable = state === "unavailable";
+  const problem = pushProblemTexts()[state];
   return (
     <>
       {(isOn || state !== "unknown") && (
@@ -30,7 +31,7 @@ export function PushSettings() {
           <small>{t(isUnavailable ? "push.unavailable" : "push.hint")}</small>
         </div>
       )}
-      {PUSH_PROBLEMS[state] && <Alert text={PUSH_PROBLEMS[state]} />}
+      {problem && <Alert text={problem} />}
     </>
   );
 }

@@ -17,12 +17,13 @@ import { notifyChoice } from "./notify-choice.ts";
 import { notificationsOf } from "./state.ts";
 import { t } from "./texts.ts";
 
-const LABELS = [
-  [LEVELS.all, t("level.all")],
-  [LEVELS.personal, t("level.personalInRoom")],
-  [LEVELS.mentions, t("level.mentions")],
-  [LEVELS.nothing, t("level.nothing")],
-] as const;
+const labels = () =>
+  [
+    [LEVELS.all, t("level.all")],
+    [LEVELS.personal, t("level.personalInRoom")],
+    [LEVELS.mentions, t("level.mentions")],
+    [LEVELS.nothing, t("level.nothing")],
+  ] as const;
 
 export function RoomLevels({ room }: { readonly room: Room }) {
   const chat = useChat();
@@ -53,14 +54,16 @@ export function RoomLevels({ room }: { readonly room: Room }) {
     // biome-ignore lint/a11y/useSemanticElements: a menu can't hold a fieldset
     <div className="room-levels" role="group" aria-labelledby={id}>
       <small id={id}>{t("settings.notify")}</small>
-      {LABELS.filter(([level]) => isOffered(level)).map(([level, name]) => (
-        <MenuEntry
-          key={level}
-          label={labelOf(level, name)}
-          isChecked={level === current}
-          onSelect={() => choose(level)}
-        />
-      ))}
+      {labels()
+        .filter(([level]) => isOffered(level))
+        .map(([level, name]) => (
+          <MenuEntry
+            key={level}
+            label={labelOf(level, name)}
+            isChecked={level === current}
+            onSelect={() => choose(level)}
+          />
+        ))}
     </div>
   );
 }

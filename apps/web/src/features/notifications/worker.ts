@@ -2,7 +2,7 @@
 
 import { lineOf } from "@parley/protocol/text";
 import { inTurn, isSafari, STOPPED_TAG } from "./notified.ts";
-import { english as texts } from "./worker-texts.ts";
+import { english, type Wording } from "./worker-texts.ts";
 
 declare const self: ServiceWorkerGlobalScope;
 
@@ -29,18 +29,31 @@ interface Pushed {
 /** Chromium counts the notifications after a push has been handled. A repeat stays until then. */
 const REPEAT_SHOWN_MS = 2_000;
 
-export async function onPush({ data }: PushEvent): Promise<void> {
+export async function onPush({ data }: PushEvent, texts: Wording): Promise<void> {
   if (data === null) return;
-  const pushed: Pushed = data.json();
+  const pushed = translated(data.json(), texts);
   const { tag = `${pushed.roomId}:${pushed.seq}` } = pushed;
   const tabs = await self.clients.matchAll({ type: "window" });
   // A focused page shows a toast instead, except in Safari, where it leaves that to the push.
   if (tabs.some(({ focused }) => focused) && !isSafari()) return;
-  await inTurn(tag, (isFirst) => showPush(pushed, tag, isFirst));
+  await inTurn(tag, (isFirst) => showPush(pushed, tag, isFirst, texts));
+}
+
+/** What is no message has the servers' own words. */
+function translated(pushed: Pushed, texts: Wording): Pushed {
+  if (pushed.roomId !== 0 && pushed.seq !== 0) return pushed;
+  const keys = Object.keys(english) as (keyof Wording)[];
+  const [author = pushed.author, text = pushed.text] = [pushed.author, pushed.text].map((words) =>
+    keys
+      .filter((key) => english[key] === words)
+      .map((key) => texts[key])
+      .at(0),
+  );
+  return { ...pushed, author, text };
 }
 
 /** The browser has dropped the subscription. Only a page has the token to register another. */
-export async function onSubscriptionDropped(): Promise<void> {
+export async function onSubscriptionDropped(texts: Wording): Promise<void> {
   await showStopped(texts["notification.stopped"], texts["notification.reopen"]);
   // A tab that isn't frozen subscribes again, and closes that notification.
   const tabs = await self.clients.matchAll({ type: "window" });
@@ -56,7 +69,7 @@ export async function onNotificationClick({ notification }: NotificationEvent): 
   await (tab?.focus() ?? self.clients.openWindow(path));
 }
 
-export async function showSignedOut(): Promise<void> {
+export async function showSignedOut(texts: Wording): Promise<void> {
   await showStopped(texts["notification.signedOut"], texts["notification.signIn"]);
 }
 
@@ -64,7 +77,12 @@ export async function showSignedOut(): Promise<void> {
  * Browsers revoke a subscription whose pushes show nothing. So a repeat silently replaces its
  * notification, or closes soon if that was dismissed.
  */
-async function showPush(pushed: Pushed, tag: string, isFirst: boolean): Promise<void> {
+async function showPush(
+  pushed: Pushed,
+  tag: string,
+  isFirst: boolean,
+  texts: Wording,
+): Promise<void> {
   const { registration } = self;
   const { roomId, seq, threadRootSeq, text } = pushed;
   const thread = threadRootSeq ? `?thread=${threadRootSeq}` : "";
@@ -72,7 +90,7 @@ async function showPush(pushed: Pushed, tag: string, isFirst: boolean): Promise<
   const [earlier] = await registration.getNotifications({ tag });
   // Safari does not replace by tag.
   if (isSafari()) earlier?.close();
-  await registration.showNotification(titleOf(pushed), {
+  await registration.showNotification(titleOf(pushed, texts), {
     body: lineOf(text) || texts["notification.hidden"],
     tag,
     icon: "/icon.png",
@@ -93,11 +111,13 @@ async function showStopped(title: string, body: string): Promise<void> {
   await self.registration.showNotification(title, options);
 }
 
-function titleOf(pushed: Pushed): string {
+function titleOf(pushed: Pushed, texts: Wording): string {
   if (pushed.room === "" && !pushed.isGroup) return pushed.author;
   const pattern = texts[pushed.isGroup ? "notification.group" : "notification.title"];
-  // Isolates keep a right-to-left name from reordering the title.
+  // Isolates keep names and words of different directions from reordering each other.
   return pattern.replace(/\{(\w+)\}/g, (_, slot: "author" | "room") =>
-    /[\u0590-\uffff]/.test(pushed[slot]) ? `\u2068${pushed[slot]}\u2069` : pushed[slot],
+    /[\u0590-\uffff]/.test(pushed[slot]) || /[\u0590-\u08ff]/.test(pattern)
+      ? `\u2068${pushed[slot]}\u2069`
+      : pushed[slot],
   );
 }

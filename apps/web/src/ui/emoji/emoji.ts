@@ -12,7 +12,10 @@ import {
   withSkinTones,
 } from "@parley/client/browser";
 import type { EmojiData, SkinTone } from "frimousse";
+import { languageFile } from "../../text/language-files.ts";
+import { locale, perLocale } from "../../text/locale.ts";
 import { bytesOf } from "../format.ts";
+import { t } from "./texts.ts";
 
 /** In the order of the table's `tone`, which counts from 1. */
 const TONES = ["light", "medium-light", "medium", "medium-dark", "dark"] as const;
@@ -26,15 +29,22 @@ export interface EmojiTable {
 
 export type EmojiFinder = (begun: string) => readonly NamedEmoji[];
 
-let table: Promise<EmojiTable> | undefined;
+/** A language's label and keywords for each emoji, by hexcode, and its names of the categories. */
+interface EmojiWords {
+  readonly words: Readonly<Record<string, readonly string[]>>;
+  readonly messages: typeof import("emojibase-data/en/messages.json").default;
+}
+
+const loads = perLocale((): { table?: Promise<EmojiTable> | undefined } => ({}));
 
 /** Callers share one load. After a failure the next call retries. */
 export function emojiTable(): Promise<EmojiTable> {
-  table ??= loadTable().catch((cause: unknown) => {
-    table = undefined;
+  const load = loads();
+  load.table ??= loadTable().catch((cause: unknown) => {
+    load.table = undefined;
     throw cause;
   });
-  return table;
+  return load.table;
 }
 
 /** The team's own. Without a server, the usual emoji must not wait. */
@@ -85,19 +95,45 @@ export async function replaceShortcodes(text: string): Promise<string> {
   );
 }
 
+/** For a language that emojibase lacks, the catalogue names the categories. */
+function withOwnName<Group extends { key: string; message: string }>(group: Group): Group {
+  const names: Readonly<Record<string, string>> = {
+    "smileys-emotion": t("emoji.smileys"),
+    "people-body": t("emoji.people"),
+    component: t("emoji.components"),
+    "animals-nature": t("emoji.nature"),
+    "food-drink": t("emoji.food"),
+    "travel-places": t("emoji.travel"),
+    activities: t("emoji.activities"),
+    objects: t("emoji.objects"),
+    symbols: t("emoji.symbols"),
+    flags: t("emoji.flags"),
+  };
+  return { ...group, message: names[group.key] ?? group.message };
+}
+
 async function loadTable(): Promise<EmojiTable> {
-  const [{ default: all }, { default: messages }, github, slack] = await Promise.all([
+  const { language } = locale;
+  const [own, { default: all }, { default: english }, github, slack] = await Promise.all([
+    language === "en"
+      ? undefined
+      : languageFile<EmojiWords>(language, "emoji").catch(() => undefined),
     import("emojibase-data/en/data.json"),
     import("emojibase-data/en/messages.json"),
     import("emojibase-data/en/shortcodes/github.json"),
     import("emojibase-data/en/shortcodes/iamcal.json"),
   ]);
   const shortcodes = mergedShortcodes(github.default, slack.default);
+  const messages = own?.messages ?? { ...english, groups: english.groups.map(withOwnName) };
   const emojis: EmojiData["emojis"] = [];
   const named: NamedEmoji[] = [];
   for (const one of all) {
-    const { emoji: written, label, tags = [], group: category = 0, version, skins } = one;
+    const { emoji: written, group: category = 0, version, skins } = one;
     if (!isOffered(one)) continue;
+    // The English words still find it, as its shortcode does.
+    const [label = one.label, ...keywords] = own?.words[one.hexcode] ?? [];
+    const ownWords = own ? [label, ...keywords, one.label].map((word) => word.toLowerCase()) : [];
+    const tags = [...ownWords, ...(one.tags ?? [])];
     const emoji = asTyped(written);
     const tones: Partial<Record<SkinTone, string>> = {};
     for (const skin of skins ?? []) {
@@ -114,7 +150,7 @@ async function loadTable(): Promise<EmojiTable> {
       version,
       skins: isComplete ? (tones as Required<typeof tones>) : undefined,
     });
-    named.push(namedEmoji(one, shortcodes));
+    named.push(namedEmoji({ ...one, tags }, shortcodes));
   }
   const used = new Set(emojis.map(({ category }) => category));
   const categories = messages.groups

@@ -1,11 +1,12 @@
 // Fenced code. It is plain until a worker has coloured it, or if that fails. The grammars are
 // large, and some take quadratic time on odd input, which must not hold up the page (P11).
 import { setNewest } from "@parley/client/browser";
-import { memo, useEffect, useMemo, useState } from "react";
+import { useEffect, useMemo, useState } from "react";
 import { t } from "../../text/texts.ts";
 import { isCopied } from "../copy-button.tsx";
 import { useLoaded } from "../hooks.ts";
 import { IconButton } from "../icon.tsx";
+import { memo } from "../in-language.tsx";
 import type { Piece } from "./highlight.ts";
 
 type Pieces = readonly Piece[] | undefined;

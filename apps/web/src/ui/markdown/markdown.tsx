@@ -1,8 +1,9 @@
 // Renders the syntax tree as React elements. No HTML is ever built, so user text can't run.
 import type { Message } from "@parley/client/browser";
 import { lineOf, parse, parseInline, type Syntax } from "@parley/protocol/text";
-import { createElement, Fragment, memo, type ReactNode } from "react";
+import { createElement, Fragment, type ReactNode } from "react";
 import { plainName } from "../format.ts";
+import { memo } from "../in-language.tsx";
 import { linkTo, parse as parseRoute } from "../route.ts";
 import { CodeBlock } from "./code-block.tsx";
 

@@ -1,10 +1,10 @@
 // A message in one line. It names people as the whole message does.
 import type { Message, People } from "@parley/client/browser";
 import { namingsIn } from "@parley/protocol/text";
-import { memo } from "react";
 import { isolated } from "../../text/catalogue.ts";
 import { personName } from "../format.ts";
 import { Icon } from "../icon.tsx";
+import { memo } from "../in-language.tsx";
 import { wordsOf } from "./markdown.tsx";
 import { mentionAt, useMentioned } from "./mentioned.ts";
 

@@ -8,10 +8,10 @@ import { type Feature, impersonal } from "../../feature.ts";
 import { everyField, internalRead, served, write } from "../../operation.ts";
 import { blob, onlyRow, Table } from "../../sql/table.ts";
 import { pending, since } from "../../state/catch-up.ts";
-import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
+import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { checkLine, type Line, validateShown } from "../../text.ts";
 import { checkBytes, mediaTypeOf } from "../files/index.ts";
-import { shortenWeakSignIns } from "../identity/index.ts";
+import { CACHED_BOTS, checkLanguage, shortenWeakSignIns } from "../identity/index.ts";
 import { changed } from "../shared/audit-log.ts";
 import { CACHED_TEAM, cachedTeam, storedTeam, TEAM, teamOf } from "../shared/team-store.ts";
 
@@ -22,7 +22,7 @@ const MEETING: Line = { what: "The meeting address", bytesMax: LIMITS.meetingUrl
 const FACTOR_RULES = [undefined, "nobody", "admins", "everybody"];
 
 const updateTeam = write("updateTeam", {
-  since: STATE_VERSION_0_3_0,
+  since: ({ language }) => (language === undefined ? STATE_VERSION_0_3_0 : STATE_VERSION_0_4_0),
   costUs: 10_000,
   prepare({ logo, ...rest }, node) {
     const hasWayIn = !rest.passwordsOff || node.provider !== undefined;
@@ -37,7 +37,8 @@ const updateTeam = write("updateTeam", {
     meetingUrl: draft.meetingUrl?.trim(),
   }),
   normalised: NAME.what,
-  check({ name = "", logo = NO_BYTES, meetingUrl = "", factorRule = 1, auditDays }) {
+  check({ name = "", logo = NO_BYTES, meetingUrl = "", factorRule = 1, auditDays, language }) {
+    checkLanguage(language);
     const { auditDaysMin: min, auditDaysMax: max } = LIMITS;
     checkLine(NAME, name, 0);
     checkBytes(logo);
@@ -53,10 +54,14 @@ const updateTeam = write("updateTeam", {
     const days = auditDays ?? min;
     ensure(days >= min && days <= max, `The audit log is kept for ${min} to ${max} days.`);
   },
-  retryKey: everyField,
+  // Without a language, it is the key that servers of 0.3.0 make.
+  retryKey: ({ language, ...fields }) => [
+    ...everyField(fields),
+    ...(language === undefined ? [] : [language]),
+  ],
   by: "admin",
   action: "change the team's settings",
-  audit: ({ name, logo, meetingUrl, passwordsOff, factorRule = 0, auditDays }) => ({
+  audit: ({ name, logo, meetingUrl, passwordsOff, factorRule = 0, auditDays, language }) => ({
     action: "settings.team",
     detail: changed({
       name,
@@ -66,6 +71,7 @@ const updateTeam = write("updateTeam", {
       passwords: passwordsOff === undefined ? undefined : passwordsOff ? "off" : "on",
       "second factor": FACTOR_RULES[factorRule],
       "audit days": auditDays,
+      language,
     }),
   }),
   apply(context, admin, { logo, requestId, ...fields }) {
@@ -93,7 +99,8 @@ const getTeam = served("getTeam", async (node, request, caller) => {
   await node.reads.freshen(request, caller);
   const { accessCache } = node;
   const [team, revision] = [cachedTeam(accessCache), accessCache.appliedIndex];
-  return encode(GetTeamResponse, { team, revision, staleMs: node.staleMs() });
+  const hasBots = CACHED_BOTS.in(accessCache).size > 0 || undefined;
+  return encode(GetTeamResponse, { team, hasBots, revision, staleMs: node.staleMs() });
 });
 
 /** Undefined unless the logo has this version. */

@@ -60,7 +60,7 @@ export { setActiveBy } from "./manage-accounts.ts";
 export { createPerson, noteOrigin, ORIGINS, originOf, Source } from "./origins.ts";
 export { saveWithLink } from "./passwords.ts";
 export { roomPreferenceEvent } from "./preferences.ts";
-export { profileOf } from "./profile.ts";
+export { checkLanguage, profileOf } from "./profile.ts";
 export { resolve } from "./resolver.ts";
 export { pauseEmail, pauseEmailUnless } from "./revocation.ts";
 export { type Lookup, provisionedGroups, provisionedPeople } from "./scim.ts";

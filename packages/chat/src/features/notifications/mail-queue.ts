@@ -18,6 +18,7 @@ import {
   type MailRow,
   mailboxOf,
   Proof,
+  profileOf,
   saveWithLink,
   usableEmail,
 } from "../identity/index.ts";
@@ -37,6 +38,8 @@ export interface DueMail extends Pick<MailRow, "id" | "accountId" | "attempts"> 
   readonly to: string;
   readonly username: string;
   readonly displayName: string;
+  /** Empty if it is not known. */
+  readonly language: string;
 }
 
 function addressFor(rows: Rows, { accountId, kind }: MailRow): string {
@@ -53,8 +56,10 @@ export const dueMails = internalRead(
   (rows, { nowMs, countMax }: { nowMs: number; countMax: number }) =>
     rows.db.all(DUE, nowMs, countMax).map((mail): DueMail => {
       const { username, displayName } = rows.account(mail.accountId) ?? ACCOUNTS.blank;
+      const { language, browserLanguage } = profileOf(rows, mail.accountId);
       return {
         ...mail,
+        language: language || browserLanguage,
         kind: mail.kind as MailKind,
         to: addressFor(rows, mail),
         username,

@@ -85,8 +85,8 @@ export class Settings implements Checker {
       const level = Number(this.#values.at(`${notifications}: ${op.value.roomId}`, index));
       if (level >= LEVELS.mentions) this.#set(notifications, index, { [op.value.roomId]: 0 });
     } else if (op?.$case === "setProfileDetails") {
-      const { jobTitle, timeZone } = op.value;
-      this.#set(`profile of ${accountId}`, index, { jobTitle, timeZone });
+      const { jobTitle, timeZone, language } = op.value;
+      this.#set(`profile of ${accountId}`, index, { jobTitle, timeZone, language });
     } else if (op?.$case === "setPinning") {
       this.#set(`room ${op.value.roomId}`, index, { membersPin: op.value.membersPin });
     } else if (op?.$case === "pin") this.#pinned(accountId, op.value.roomId, index);
@@ -134,8 +134,8 @@ export class Settings implements Checker {
       };
       this.#compare(`notifications of ${accountId}`, response.revision, told);
     } else if (name === "getProfileDetails") {
-      const { jobTitle, timeZone, revision } = response;
-      this.#compare(`profile of ${accountId}`, revision, { jobTitle, timeZone });
+      const { jobTitle, timeZone, language = "", revision } = response;
+      this.#compare(`profile of ${accountId}`, revision, { jobTitle, timeZone, language });
     } else if (name === "listRooms") {
       for (const { id, membersPin } of response.rooms)
         this.#compare(`room ${id}`, response.revision, { membersPin });

@@ -92,7 +92,11 @@ export const CATCHING_UP = {
 
   async "set-details"(me) {
     const { calls, random } = me;
-    const change = random.pick([{ jobTitle: me.text() }, { timeZone: random.pick(TIME_ZONES) }]);
+    const change = random.pick([
+      { jobTitle: me.text() },
+      { timeZone: random.pick(TIME_ZONES) },
+      { language: random.pick(["", "de", "ja"]) },
+    ]);
     await calls.write("setProfileDetails", change);
     await calls.look("getProfileDetails", {});
     await calls.write("setAway", { away: random.chance(0.5) });

@@ -6,7 +6,7 @@ import {
   auditCsvLine,
   auditEntries,
 } from "@parley/client/browser";
-import { filledIn } from "../../../text/catalogue.ts";
+import { filledIn, translated } from "../../../text/catalogue.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { plainName, shortMoment } from "../../../ui/format.ts";
 import { Button } from "../../../ui/parts.tsx";
@@ -25,7 +25,7 @@ const SENTENCES: ReadonlyMap<string, string> = new Map(Object.entries(english));
 function sentenceOf({ action, actor, account, room, roomId }: AuditEntry): string {
   const sentence = SENTENCES.get(`act.${action}`);
   if (sentence === undefined) return shown([actor, action, account, room].join(" "));
-  return filledIn(sentence, {
+  return filledIn(translated(`act.${action}`, sentence), {
     actor: shown(actor) || t("audit.somebody"),
     account: shown(account) || t("audit.anAccount"),
     room: room ? `#${shown(room)}` : t("audit.privateRoom", { id: `${roomId}` }),

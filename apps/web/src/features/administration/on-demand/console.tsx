@@ -25,7 +25,11 @@ const SlackImport = partOnDemand(
   async () => (await import("./slack-import/screen.tsx")).SlackImportScreen,
 );
 
-const SCREENS: readonly (readonly [name: string, title: string, View: FC<ScreenProps>])[] = [
+const screenTexts = (): readonly (readonly [
+  name: string,
+  title: string,
+  View: FC<ScreenProps>,
+])[] => [
   ["", t("console.overview"), Overview],
   ["people", t("console.people"), People],
   ["groups", t("console.groups"), Groups],
@@ -61,7 +65,7 @@ export function Console() {
   const isUpgraded = useIsUpgraded();
   const [isOwner, isNewest] = [useOwnAccount(({ owner }) => owner), useIsSurelyUpgraded()];
   // Servers of 0.2.0 have only the choice of who can sign up.
-  const known = SCREENS.filter(([name]) => isUpgraded || name === "sign-in");
+  const known = screenTexts().filter(([name]) => isUpgraded || name === "sign-in");
   const screens = known.filter(([name]) => name !== "import" || (isOwner && isNewest));
   const [asked = "", id] = useRoute().screen?.split("/") ?? [];
   const [open, , View] = screens.find(([name]) => name === asked) ?? screens[0] ?? [];

@@ -8,13 +8,14 @@ import {
   CredentialKind,
   CredentialProof,
 } from "@parley/client/browser";
+import { inPageLanguage } from "../../../text/server-words.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { personName, plainName, shortMoment } from "../../../ui/format.ts";
 import { useLoaded } from "../../../ui/hooks.ts";
 import { Alert } from "../../../ui/parts.tsx";
 import { t } from "./texts.ts";
 
-const KINDS: Readonly<Record<number, string>> = {
+const kinds = (): Readonly<Record<number, string>> => ({
   [CredentialKind.CREDENTIAL_KIND_PASSWORD]: t("staff.password"),
   [CredentialKind.CREDENTIAL_KIND_PASSWORD_LINK]: t("credential.link"),
   [CredentialKind.CREDENTIAL_KIND_EMAIL_ADDRESS]: t("form.email"),
@@ -24,9 +25,9 @@ const KINDS: Readonly<Record<number, string>> = {
   [CredentialKind.CREDENTIAL_KIND_BOT_TOKEN]: t("credential.token"),
   [CredentialKind.CREDENTIAL_KIND_WEBHOOK]: t("credential.webhook"),
   [CredentialKind.CREDENTIAL_KIND_REQUEST_URL]: t("credential.requestUrl"),
-};
+});
 
-const PROOFS: Readonly<Record<number, string>> = {
+const proofs = (): Readonly<Record<number, string>> => ({
   [CredentialProof.CREDENTIAL_PROOF_NONE]: t("proof.none"),
   [CredentialProof.CREDENTIAL_PROOF_ADMIN]: t("proof.admin"),
   [CredentialProof.CREDENTIAL_PROOF_OWNER]: t("proof.owner"),
@@ -37,30 +38,30 @@ const PROOFS: Readonly<Record<number, string>> = {
   [CredentialProof.CREDENTIAL_PROOF_SECOND_FACTOR]: t("proof.factor"),
   [CredentialProof.CREDENTIAL_PROOF_PASSWORD_LINK]: t("proof.link"),
   [CredentialProof.CREDENTIAL_PROOF_REGISTRATION]: t("source.registration"),
-};
+});
 
-const SOURCES: Readonly<Record<number, string>> = {
+const sources = (): Readonly<Record<number, string>> => ({
   [AccountSource.ACCOUNT_SOURCE_REGISTRATION]: t("source.registration"),
   [AccountSource.ACCOUNT_SOURCE_ADMIN]: t("source.admin"),
   [AccountSource.ACCOUNT_SOURCE_IDENTITY_PROVIDER]: t("source.provider"),
   [AccountSource.ACCOUNT_SOURCE_DIRECTORY]: t("source.directory"),
   [AccountSource.ACCOUNT_SOURCE_IMPORT]: t("source.import"),
-};
+});
 
 export function sourceName(source: AccountSource): string {
-  return SOURCES[source] ?? t("source.unknown");
+  return sources()[source] ?? t("source.unknown");
 }
 
 /** "Webhook · Alerts · #ops". It leaves out the name of `holder`. */
 export function credentialName({ kind, account, label }: Credential, holder?: Account): string {
   const whose = account && account.id !== holder?.id && personName(account);
-  return [KINDS[kind], whose, label && plainName(label)].filter(Boolean).join(" · ");
+  return [kinds()[kind], whose, label && plainName(label)].filter(Boolean).join(" · ");
 }
 
 function provenanceOf({ issuer, proof, issuedAtMs }: Credential): string {
   const facts = [
     issuer && t("credential.issuer", { name: personName(issuer) }),
-    t("credential.proof", { proof: PROOFS[proof] ?? t("source.unknown") }),
+    t("credential.proof", { proof: proofs()[proof] ?? t("source.unknown") }),
     issuedAtMs > 0 && shortMoment(issuedAtMs),
   ];
   return facts.filter(Boolean).join(" · ");
@@ -87,7 +88,9 @@ export function CredentialList({ title, about, credentials, holder }: Credential
               <b>{credentialName(one, holder)}</b>
               <small>{provenanceOf(one)}</small>
               {one.paused && (
-                <small className="paused">{t("credential.paused", { why: one.paused })}</small>
+                <small className="paused">
+                  {t("credential.paused", { why: inPageLanguage(one.paused) })}
+                </small>
               )}
             </span>
           </li>

@@ -3,14 +3,14 @@ import type { Dependency } from "@parley/client/browser";
 import { shortMoment } from "../../../ui/format.ts";
 import { t } from "./texts.ts";
 
-const NAMES: Readonly<Record<string, string>> = {
+const names = (): Readonly<Record<string, string>> => ({
   bucket: t("dependency.bucket"),
   mail: t("dependency.mail"),
   identity_provider: t("dependency.identityProvider"),
   https: t("dependency.https"),
   push: t("dependency.push"),
   sealing_secret: t("dependency.sealingSecret"),
-};
+});
 
 export function Dependencies({ all }: { readonly all: readonly Dependency[] }) {
   if (all.length === 0) return undefined;
@@ -42,7 +42,7 @@ function Row({ kind, botName: name, failingSinceMs, lastSuccessMs, ...rest }: De
   const where = { time: shortMoment(lastErrorMs), node: `${lastErrorNodeId}` };
   return (
     <tr>
-      <td>{kind === "app" ? t("dependency.app", { name }) : (NAMES[kind] ?? kind)}</td>
+      <td>{kind === "app" ? t("dependency.app", { name }) : (names()[kind] ?? kind)}</td>
       {failingSinceMs === 0 ? (
         <td>{t("dependency.works")}</td>
       ) : (

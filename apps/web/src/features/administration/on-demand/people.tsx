@@ -9,6 +9,7 @@ import {
 } from "@parley/client/browser";
 import { useState } from "react";
 import { Face } from "../../../core/people/avatar.tsx";
+import { inPageLanguage } from "../../../text/server-words.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { Choice } from "../../../ui/form.tsx";
 import { personName, plainName, presenceText } from "../../../ui/format.ts";
@@ -36,12 +37,13 @@ const FILTERS = {
   guests: { role: AccountRole.ACCOUNT_ROLE_GUEST },
   gone: { deactivated: true },
 };
-const FILTER_NAMES = [
-  ["all", t("filter.all")],
-  ["admins", t("filter.admins")],
-  ["guests", t("filter.guests")],
-  ["gone", t("staff.deactivated")],
-] as const;
+const filterNames = () =>
+  [
+    ["all", t("filter.all")],
+    ["admins", t("filter.admins")],
+    ["guests", t("filter.guests")],
+    ["gone", t("staff.deactivated")],
+  ] as const;
 
 export function People({ run }: ScreenProps) {
   const { client } = useChat();
@@ -96,7 +98,7 @@ export function People({ run }: ScreenProps) {
         <Choice
           label={t("filter.show")}
           value={filter}
-          options={FILTER_NAMES}
+          options={filterNames()}
           onChange={setFilter}
         />
       </SearchTable>
@@ -156,7 +158,11 @@ async function withEach(people: readonly Listed[], work: (username: string) => P
   for (const { username } of people) {
     await work(username).then(
       () => outcome.changed.push(username),
-      (cause) => outcome.refused.push({ username, message: ParleyError.from(cause).message }),
+      (cause) =>
+        outcome.refused.push({
+          username,
+          message: inPageLanguage(ParleyError.from(cause).message),
+        }),
     );
   }
   return refusalsOf(outcome);

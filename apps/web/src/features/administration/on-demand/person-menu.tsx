@@ -17,11 +17,12 @@ const {
   ACCOUNT_ROLE_MEMBER: MEMBER,
   ACCOUNT_ROLE_GUEST: GUEST,
 } = AccountRole;
-const ROLES = [
-  [ADMIN, t("role.admin")],
-  [MEMBER, t("role.member")],
-  [GUEST, t("role.guest")],
-] as const;
+const roleTexts = () =>
+  [
+    [ADMIN, t("role.admin")],
+    [MEMBER, t("role.member")],
+    [GUEST, t("role.guest")],
+  ] as const;
 
 export type Listed = Person & Account;
 
@@ -32,7 +33,7 @@ const roleOf = ({ admin, guest }: Account) => (admin ? ADMIN : guest ? GUEST : M
 export function roleName(account: Account): string {
   return account.owner
     ? t("role.owner")
-    : (ROLES.find(([role]) => role === roleOf(account))?.[1] ?? "");
+    : (roleTexts().find(([role]) => role === roleOf(account))?.[1] ?? "");
 }
 
 interface PersonMenuProps {
@@ -66,7 +67,7 @@ export function PersonMenu({ person, hasMail, act, ask }: PersonMenuProps) {
       }),
   });
   const setActive = () => client.call("setAccountActive", { username, active: deactivated });
-  const roles = ROLES.map(([role, label]) => ({
+  const roles = roleTexts().map(([role, label]) => ({
     label,
     isChecked: role === roleOf(person),
     async onSelect() {

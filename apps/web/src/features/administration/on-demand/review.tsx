@@ -1,6 +1,7 @@
 // What waits for a decision: conflicts, and credentials that are paused or of unknown issuer.
 
 import type { AccountConflict } from "@parley/client/browser";
+import { inPageLanguage } from "../../../text/server-words.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { personName, shortMoment } from "../../../ui/format.ts";
 import { useLoaded } from "../../../ui/hooks.ts";
@@ -78,7 +79,7 @@ function Conflicts({ conflicts }: { readonly conflicts: readonly AccountConflict
           <li key={[account?.id, source].join()}>
             <span className="person">
               <b>{account && personName(account)}</b>
-              {problem}
+              {inPageLanguage(problem)}
               <small>
                 {t("review.source", { source: sourceName(source), when: shortMoment(atMs) })}
               </small>

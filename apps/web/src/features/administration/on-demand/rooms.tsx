@@ -74,13 +74,16 @@ export function Rooms({ run }: ScreenProps) {
 const nameCell = ({ id, name }: Room) => <a {...linkTo(id)}>#{plainName(name)}</a>;
 const sizeOf = ({ memberCount }: Room) => memberCount;
 const rulesOf = (room: Room) =>
-  RULES.flatMap(([rule, name]) => (room[rule] ? name : [])).join(" · ");
+  rules()
+    .flatMap(([rule, name]) => (room[rule] ? name : []))
+    .join(" · ");
 
-const RULES = [
-  ["isDefault", t("halls.default"), t("halls.defaultText")],
-  ["announcements", t("halls.announcements"), t("halls.announcementsText")],
-  ["archived", t("halls.archived"), t("halls.archivedText")],
-] as const;
+const rules = () =>
+  [
+    ["isDefault", t("halls.default"), t("halls.defaultText")],
+    ["announcements", t("halls.announcements"), t("halls.announcementsText")],
+    ["archived", t("halls.archived"), t("halls.archivedText")],
+  ] as const;
 
 function editForm(client: ParleyClient, room: Room): Asked {
   return {
@@ -88,7 +91,7 @@ function editForm(client: ParleyClient, room: Room): Asked {
     fields: (
       <>
         <Field label={t("staff.name")} name="name" defaultValue={room.name} required />
-        {RULES.map(([rule, , text]) => (
+        {rules().map(([rule, , text]) => (
           <Switch key={rule} label={text} name={rule} defaultChecked={room[rule] === true} />
         ))}
       </>
@@ -96,7 +99,7 @@ function editForm(client: ParleyClient, room: Room): Asked {
     action: t("app.save"),
     async submit(value) {
       const [roomId, name] = [room.id, value("name")];
-      const turned = RULES.flatMap(([rule]) =>
+      const turned = rules().flatMap(([rule]) =>
         !value(rule) === !room[rule] ? [] : [[rule, !room[rule]]],
       );
       if (name !== room.name) await client.call("updateRoom", { roomId, name });

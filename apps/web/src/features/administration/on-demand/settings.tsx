@@ -7,10 +7,12 @@ import {
   type ParleyClient,
   type Team,
 } from "@parley/client/browser";
+import { LANGUAGES } from "@parley/languages";
 import { useId } from "react";
 import { brand } from "../../../chat/team.ts";
 import { useAdded } from "../../../core/additions.tsx";
 import { logoOf } from "../../../core/sign-in/on-demand/logo-field.tsx";
+import { useIsSurelyUpgraded } from "../../../releases/0.3.0.ts";
 import { useChat, useOwnAccount } from "../../../ui/chat-context.ts";
 import { FileButton, Form } from "../../../ui/form.tsx";
 import { type Run, useLoaded, useStore } from "../../../ui/hooks.ts";
@@ -23,11 +25,11 @@ import { t } from "./texts.ts";
 
 const GIGABYTE = 2 ** 30;
 const MEETING_EXAMPLE = "https://meet.jit.si/{id}";
-const SAVED = t("options.saved");
+const saved = () => t("options.saved");
 
 export function useUpdate(run: Run) {
   const { client } = useChat();
-  return (change: Partial<Team> & { logo?: Uint8Array }, done = SAVED) =>
+  return (change: Partial<Team> & { logo?: Uint8Array }, done = saved()) =>
     run(() => client.call("updateTeam", change), done);
 }
 
@@ -35,8 +37,9 @@ export function TeamSettings({ run }: ScreenProps) {
   const { client } = useChat();
   const [team, { logo }] = [useTeam(), useStore(brand)];
   const update = useUpdate(run);
+  const [id, hasLanguages] = [useId(), useIsSurelyUpgraded()];
   const setLogo = (file?: File) =>
-    file && run(async () => client.call("updateTeam", { logo: await logoOf(file) }), SAVED);
+    file && run(async () => client.call("updateTeam", { logo: await logoOf(file) }), saved());
   return (
     <>
       <ScreenHeader title={t("options.team")} />
@@ -63,6 +66,21 @@ export function TeamSettings({ run }: ScreenProps) {
               />
             )}
           </SettingRow>
+          {hasLanguages && (
+            <SettingRow label={t("options.language")} hint={t("options.languageHint")} htmlFor={id}>
+              <select
+                id={id}
+                value={team.language ?? "en"}
+                onChange={({ target }) => update({ language: target.value })}
+              >
+                {Object.entries(LANGUAGES).map(([tag, name]) => (
+                  <option key={tag} value={tag} lang={tag}>
+                    {name}
+                  </option>
+                ))}
+              </select>
+            </SettingRow>
+          )}
         </SettingGroup>
       )}
       {team && (
@@ -113,7 +131,7 @@ export function Storage({ run }: ScreenProps) {
   const { value: [all, own] = [], reload } = useLoaded(load);
   const ask = useAsk(reload);
   const save = (operation: "setFileQuota" | "setAccountFileQuota") => (bytes: number) =>
-    run(() => client.call(operation, { bytes }).then(reload), SAVED);
+    run(() => client.call(operation, { bytes }).then(reload), saved());
   return (
     <>
       <ScreenHeader title={t("options.storage")} />
@@ -195,7 +213,7 @@ export function Integrations({ run }: ScreenProps) {
             {overview?.scim && (
               <Button
                 label={t("options.passwordsOff")}
-                onClick={() => run(() => client.call("setScimToken").then(reload), SAVED)}
+                onClick={() => run(() => client.call("setScimToken").then(reload), saved())}
               />
             )}
             <Button label={t("options.token")} onClick={() => ask(scimForm(client))} />

@@ -14,26 +14,28 @@ import { ScreenHeader, type ScreenProps, useEntrance } from "./parts.tsx";
 import { useUpdate } from "./settings.tsx";
 import { t } from "./texts.ts";
 
-const MODES = [
-  [RegistrationMode.REGISTRATION_MODE_OPEN, t("options.anyone")],
-  [RegistrationMode.REGISTRATION_MODE_INVITE_ONLY, t("options.invited")],
-  [RegistrationMode.REGISTRATION_MODE_CLOSED, t("options.nobody")],
-] as const;
-const FACTOR_RULES = [
-  [FactorRule.FACTOR_RULE_NOBODY, t("options.nobody")],
-  [FactorRule.FACTOR_RULE_ADMINS, t("filter.admins")],
-  [FactorRule.FACTOR_RULE_EVERYBODY, t("filter.all")],
-] as const;
-const OPENING = {
+const modes = () =>
+  [
+    [RegistrationMode.REGISTRATION_MODE_OPEN, t("options.anyone")],
+    [RegistrationMode.REGISTRATION_MODE_INVITE_ONLY, t("options.invited")],
+    [RegistrationMode.REGISTRATION_MODE_CLOSED, t("options.nobody")],
+  ] as const;
+const factorRules = () =>
+  [
+    [FactorRule.FACTOR_RULE_NOBODY, t("options.nobody")],
+    [FactorRule.FACTOR_RULE_ADMINS, t("filter.admins")],
+    [FactorRule.FACTOR_RULE_EVERYBODY, t("filter.all")],
+  ] as const;
+const opening = () => ({
   title: t("options.openQuestion"),
   text: t("options.openText"),
   action: t("options.open"),
-};
-const NO_PASSWORDS = {
+});
+const noPasswords = () => ({
   title: t("options.passwordsQuestion"),
   text: t("options.passwordsText"),
   action: t("options.passwordsOff"),
-};
+});
 
 export function SignInSettings({ run }: ScreenProps) {
   const team = useTeam();
@@ -48,7 +50,7 @@ export function SignInSettings({ run }: ScreenProps) {
           <Choice
             label={t("options.factor")}
             value={team.factorRule}
-            options={FACTOR_RULES}
+            options={factorRules()}
             onChange={(factorRule) => update({ factorRule }, t("options.grace"))}
           />
         )}
@@ -63,7 +65,7 @@ function Registration({ run }: ScreenProps) {
   const { value, reload } = useLoaded(() => client.call("getRegistration"));
   const choose = async (mode: RegistrationMode) => {
     const isOpening = mode === RegistrationMode.REGISTRATION_MODE_OPEN && mode !== value?.mode;
-    if (isOpening && !(await confirm(OPENING))) return;
+    if (isOpening && !(await confirm(opening()))) return;
     await run(
       () => client.call("setRegistration", { mode }).then(reload),
       t("options.registrationSaved"),
@@ -74,7 +76,7 @@ function Registration({ run }: ScreenProps) {
       <Choice
         label={t("options.registration")}
         value={value.mode}
-        options={MODES}
+        options={modes()}
         onChange={choose}
       />
     )
@@ -87,7 +89,7 @@ function SingleSignOn({ team, run }: ScreenProps & { readonly team: Team }) {
   const mayTest = useIsSurelyUpgraded();
   const provider = useEntrance()?.provider;
   const turn = async (passwordsOff: boolean) =>
-    (!passwordsOff || (await confirm(NO_PASSWORDS))) && update({ passwordsOff });
+    (!passwordsOff || (await confirm(noPasswords()))) && update({ passwordsOff });
   if (provider === undefined) return null;
   return (
     <SettingGroup title={t("staff.linked")}>

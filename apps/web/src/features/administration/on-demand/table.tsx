@@ -1,7 +1,7 @@
 // A searchable table that loads page by page, with sorting and selection.
 
 import { type PropsWithChildren, type ReactNode, useState } from "react";
-import { tag } from "../../../text/locale.ts";
+import { perLocale } from "../../../text/locale.ts";
 import { Icon } from "../../../ui/icon.tsx";
 import { Alert, EmptyState, QuietButton } from "../../../ui/parts.tsx";
 import { useWhileTyping } from "../../../ui/while-typing.ts";
@@ -64,13 +64,13 @@ interface TableProps<Row> extends PropsWithChildren {
   };
 }
 
-const collator = new Intl.Collator(tag, { numeric: true });
+const collator = perLocale((tag) => new Intl.Collator(tag, { numeric: true }));
 
 function useSorted<Row>({ list, columns }: TableProps<Row>) {
   const [order, setOrder] = useState<{ title: string; isDown: boolean }>();
   const sortBy = columns.find(({ title }) => title === order?.title)?.sortBy;
   const rows = [...(list.rows ?? [])];
-  if (sortBy) rows.sort((x, y) => collator.compare(`${sortBy(x)}`, `${sortBy(y)}`));
+  if (sortBy) rows.sort((x, y) => collator().compare(`${sortBy(x)}`, `${sortBy(y)}`));
   const sort = (title: string) => {
     setOrder({ title, isDown: order?.title === title && !order.isDown });
     list.showAll();

@@ -197,6 +197,8 @@ export const { english, t } = catalogue({
   "options.signIn": "Sign-in",
   "options.team": "Team",
   "options.name": "Team name",
+  "options.language": "Language of invitations",
+  "options.languageHint": "Once people have signed in, they get emails in their own language.",
   "options.logo": "Logo",
   "options.remove": "Remove",
   "options.meeting": "Meeting link",

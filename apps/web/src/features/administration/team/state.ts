@@ -4,7 +4,7 @@ import { ObservableValue, SINCE_0_3_0, type Team } from "@parley/client/browser"
 import type { Chat } from "../../../chat/chat.ts";
 import { keepLoading } from "../../../chat/network.ts";
 import { perChat } from "../../../chat/per-chat.ts";
-import { setBrand } from "../../../chat/team.ts";
+import { hasBots, setBrand } from "../../../chat/team.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { useStore } from "../../../ui/hooks.ts";
 
@@ -20,7 +20,8 @@ class OwnTeam extends ObservableValue<Team | undefined> {
         await client.online();
         // Older servers have no settings, and the first change comes as an event.
         if (client.stateVersion < SINCE_0_3_0) return;
-        const { team, revision } = await client.call("getTeam");
+        const { team, revision, ...answer } = await client.call("getTeam");
+        if (answer.hasBots) hasBots.set(true);
         this.#take(team, revision);
       });
     };

@@ -2,6 +2,7 @@
 import { type AppView, type ListedApp, ObservableValue, SINCE_0_4_0 } from "@parley/client/browser";
 import type { Chat } from "../../../chat/chat.ts";
 import { perChat } from "../../../chat/per-chat.ts";
+import { hasBots } from "../../../chat/team.ts";
 
 interface Listed {
   readonly apps: readonly ListedApp[];
@@ -26,8 +27,11 @@ class Apps extends ObservableValue<Listed> {
             ? event.value.bot || isListed(event.value.id)
             : event?.$case === "views",
         );
-        if (isNews) this.reload();
+        if (!isNews) return;
+        hasBots.set(true);
+        this.reload();
       }),
+      hasBots.subscribe(() => void this.#load()),
       // Tries again after a failure or an upgrade.
       chat.client.onState(() => void this.#load()),
     );
@@ -42,7 +46,8 @@ class Apps extends ObservableValue<Listed> {
   /** One read at a time, however many events there are. */
   async #load(): Promise<void> {
     const { client, sync } = this.#chat;
-    const mayLoad = client.stateVersion >= SINCE_0_4_0 && !sync.isReloading;
+    const mayLoad =
+      hasBots.getSnapshot() && client.stateVersion >= SINCE_0_4_0 && !sync.isReloading;
     if (this.#isLoading || !this.#isOutdated || !mayLoad) return;
     [this.#isLoading, this.#isOutdated] = [true, false];
     const listed = await client.call("listApps", {}).catch(() => undefined);

@@ -21,7 +21,7 @@ export const additions: LaterAdditions = {
       rank: 170,
       name: "name",
       syntax: "name",
-      about: t("command.name"),
+      about: () => t("command.name"),
       run: async ({ chat }, displayName) => {
         await chat.client.call("updateProfile", { displayName });
         return t("settings.nameSaved");

@@ -1,7 +1,7 @@
 import type { LaterAdditions, SettingProps } from "../../../core/feature.ts";
 import { useIsUpgraded } from "../../../releases/0.1.0.ts";
 import { partOnDemand } from "../../../ui/lazy.tsx";
-import { english } from "./texts.ts";
+import { unfilled } from "./texts.ts";
 
 const OwnPicture = partOnDemand(
   async () => (await import("./on-demand/own-picture.tsx")).OwnPicture,
@@ -10,8 +10,8 @@ const OwnPicture = partOnDemand(
 export const additions: LaterAdditions = {
   settings: [{ rank: 10, group: "profile", View: PictureSetting }],
   problems: {
-    INVALID_ARGUMENT: { avatar: english["picture.format"] },
-    TOO_LARGE: { avatar_pixels: english["picture.pixelLimit"] },
+    INVALID_ARGUMENT: { avatar: unfilled("picture.format") },
+    TOO_LARGE: { avatar_pixels: unfilled("picture.pixelLimit") },
   },
 };
 

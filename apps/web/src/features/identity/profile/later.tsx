@@ -1,10 +1,13 @@
 import { LIMITS, ownTimeZone, timeIn } from "@parley/client/browser";
+import { LANGUAGES } from "@parley/languages";
 import { useState } from "react";
 import type { LaterAdditions, SettingProps } from "../../../core/feature.ts";
 import { useIsSurelyUpgraded } from "../../../releases/0.2.0.ts";
-import { tag } from "../../../text/locale.ts";
+import { useIsSurelyUpgraded as useKeepsLanguage } from "../../../releases/0.3.0.ts";
+import { browserLanguage, chooseLanguage } from "../../../text/language.ts";
+import { locale } from "../../../text/locale.ts";
 import { serverNowMs, useChat } from "../../../ui/chat-context.ts";
-import { Field, Form, Switch } from "../../../ui/form.tsx";
+import { Choice, Field, Form, Switch } from "../../../ui/form.tsx";
 import { plainName } from "../../../ui/format.ts";
 import { useLoaded, useRenderAfter } from "../../../ui/hooks.ts";
 import { Icon } from "../../../ui/icon.tsx";
@@ -12,10 +15,11 @@ import { Unsaved, useTyped } from "../../../ui/typed.tsx";
 import { t } from "./texts.ts";
 
 export const additions: LaterAdditions = {
-  background: [{ rank: 75, View: TellTimeZone }],
+  background: [{ rank: 75, View: FollowAccount }],
   personFacts: [{ rank: 10, View: Facts }],
   settings: [
     { rank: 25, group: "profile", View: JobTitle },
+    { rank: 29, group: "profile", View: LanguageChoice },
     { rank: 83, group: "privacy", View: LocalTime },
   ],
 };
@@ -32,20 +36,50 @@ function useDetails(accountId = 0) {
   return useLoaded(load, isOffered && accountId);
 }
 
-/** The zone is that of the browser in which Parley was last opened. */
-function TellTimeZone() {
+/** The zone, and the language of emails, are those of the browser that was last opened. */
+function FollowAccount() {
   const { client } = useChat();
   const { value: own } = useDetails();
-  const timeZone = ownTimeZone();
-  const isDue = own !== undefined && !own.timeHidden && own.timeZone !== timeZone;
-  useLoaded(async () => isDue && client.call("setProfileDetails", { timeZone }), isDue);
+  const hasLanguages = useKeepsLanguage();
+  const [timeZone, language] = [ownTimeZone(), browserLanguage()];
+  const news = own && {
+    ...(!own.timeHidden && own.timeZone !== timeZone && { timeZone }),
+    ...(hasLanguages && own.browserLanguage !== language && { browserLanguage: language }),
+  };
+  const due = Object.keys(news ?? {}).join();
+  useLoaded(async () => due && client.call("setProfileDetails", news), due);
+  const chosen = own && hasLanguages ? (own.language ?? "") : undefined;
+  useLoaded(async () => chosen !== undefined && chooseLanguage(chosen), chosen);
   return null;
+}
+
+function LanguageChoice({ run }: SettingProps) {
+  const { client } = useChat();
+  const { value: own, reload } = useDetails();
+  const choose = (language: string) =>
+    run(async () => {
+      await client.call("setProfileDetails", { language });
+      await reload();
+      await chooseLanguage(language).catch(() => {
+        throw Object.assign(new Error(t("profile.languageFailed")), { reason: "language" });
+      });
+    });
+  const automatic = t("profile.automatic", { language: LANGUAGES[browserLanguage()] });
+  if (!useKeepsLanguage() || own === undefined) return null;
+  return (
+    <Choice
+      label={t("profile.language")}
+      value={own.language ?? ""}
+      options={[["", automatic], ...Object.entries(LANGUAGES)]}
+      onChange={choose}
+    />
+  );
 }
 
 function Facts({ accountId }: { readonly accountId: number }) {
   const { jobTitle = "", timeZone = "" } = useDetails(accountId).value ?? {};
   const nowMs = serverNowMs(useChat());
-  const time = timeIn(timeZone, nowMs, tag);
+  const time = timeIn(timeZone, nowMs, locale.tag);
   useRenderAfter(MINUTE_MS - (nowMs % MINUTE_MS));
   return (
     <>

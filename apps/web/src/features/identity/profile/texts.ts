@@ -3,6 +3,9 @@ import { english as shared } from "../../../text/texts.ts";
 
 export const { english, t } = catalogue({
   ...shared,
+  "profile.language": "Language",
+  "profile.automatic": "Automatic ({language})",
+  "profile.languageFailed": "That language didn't load. It will appear once you're connected.",
   "profile.job": "Job title",
   "profile.jobChanged": "Job title updated.",
   "profile.time": "{time} local time",

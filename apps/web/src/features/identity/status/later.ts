@@ -1,7 +1,7 @@
 import type { LaterAdditions } from "../../../core/feature.ts";
 import { ClusterDialog } from "../../cluster/cluster-dialog.tsx";
 import { setStatus } from "./set-status.ts";
-import { english, t } from "./texts.ts";
+import { t, unfilled } from "./texts.ts";
 
 export const additions: LaterAdditions = {
   commands: [
@@ -9,19 +9,19 @@ export const additions: LaterAdditions = {
       rank: 60,
       name: "my-status",
       syntax: "status",
-      about: t("command.myStatus"),
+      about: () => t("command.myStatus"),
       run: setStatus,
     },
     {
       rank: 180,
       name: "status",
       syntax: "any",
-      about: t("command.status"),
+      about: () => t("command.status"),
       // In other chats, /status with a text sets one's own status.
       run: (context, text) => (text ? setStatus(context, text) : context.open(ClusterDialog)),
     },
   ],
   problems: {
-    INVALID_ARGUMENT: { status_end: english["status.badEnd"] },
+    INVALID_ARGUMENT: { status_end: unfilled("status.badEnd") },
   },
 };

@@ -20,15 +20,16 @@ interface Draft {
 
 type Preset = Draft & Pick<AccountStatus, "text">;
 
-const ENDS = new Map<Draft["end"], string>([
-  [HOUR_MS / 2, t("status.halfHour")],
-  [HOUR_MS, t("status.hour")],
-  [4 * HOUR_MS, t("status.hours")],
-  ["today", t("day.today")],
-  [7 * DAY_MS, t("status.week")],
-  ["custom", t("status.custom")],
-]);
-const PRESETS: readonly Preset[] = [
+const ends = () =>
+  new Map<Draft["end"], string>([
+    [HOUR_MS / 2, t("status.halfHour")],
+    [HOUR_MS, t("status.hour")],
+    [4 * HOUR_MS, t("status.hours")],
+    ["today", t("day.today")],
+    [7 * DAY_MS, t("status.week")],
+    ["custom", t("status.custom")],
+  ]);
+const presets = (): readonly Preset[] => [
   { emoji: "📅", text: t("status.meeting"), end: HOUR_MS },
   { emoji: "🥪", text: t("status.lunch"), end: HOUR_MS / 2 },
   { emoji: "🏡", text: t("status.remote"), end: "today" },
@@ -83,7 +84,7 @@ export function StatusDialog({ onClose }: Closable) {
         <Choice
           label={t("status.end")}
           value={end}
-          options={[...ENDS]}
+          options={[...ends()]}
           onChange={(end) => change({ end })}
         />
         {end === "custom" && (
@@ -111,10 +112,10 @@ export function StatusDialog({ onClose }: Closable) {
 function Presets({ onPick }: { readonly onPick: (preset: Preset) => void }) {
   return (
     <div>
-      {PRESETS.map((preset) => (
+      {presets().map((preset) => (
         <button key={preset.emoji} type="button" className="pick" onClick={() => onPick(preset)}>
           <span aria-hidden="true">{preset.emoji}</span> {preset.text}
-          <small>{ENDS.get(preset.end)}</small>
+          <small>{ends().get(preset.end)}</small>
         </button>
       ))}
     </div>

@@ -15,11 +15,11 @@ import { useChat } from "../../../ui/chat-context.ts";
 import { placeName } from "../../../ui/format.ts";
 import { useWindowEvent } from "../../../ui/hooks.ts";
 import { toast } from "../../../ui/toast.tsx";
-import { english, t } from "./texts.ts";
+import { t, unfilled } from "./texts.ts";
 
 export const additions: LaterAdditions = {
   background: [{ rank: 80, View: KeepDrafts }],
-  problems: { LIMIT_REACHED: { drafts: english["drafts.limit"] } },
+  problems: { LIMIT_REACHED: { drafts: unfilled("drafts.limit") } },
 };
 
 const syncOf = perChat((chat) => new DraftSync(chat.client, chat.sync, storeOf(chat)));

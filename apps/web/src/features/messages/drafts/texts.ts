@@ -1,7 +1,7 @@
 import { catalogue } from "../../../text/catalogue.ts";
 import { english as shared } from "../../../text/texts.ts";
 
-export const { english, t } = catalogue({
+export const { english, t, unfilled } = catalogue({
   ...shared,
   "drafts.limit": "You have {limit} drafts. Further ones stay in this browser.",
   "drafts.ended":

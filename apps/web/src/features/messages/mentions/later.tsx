@@ -8,7 +8,7 @@ import {
 } from "@parley/client/browser";
 import { type MouseEvent, useSyncExternalStore } from "react";
 import type { LaterAdditions, ListPlace } from "../../../core/feature.ts";
-import { OPENING_HISTORY } from "../../../core/rooms/room-form.tsx";
+import { openingHistoryTexts } from "../../../core/rooms/room-form.tsx";
 import { formatList } from "../../../text/locale.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { confirm } from "../../../ui/confirm.tsx";
@@ -86,7 +86,7 @@ function UnreachedNotice({ room, threadRootSeq }: ListPlace) {
   };
   const history = RoomHistory.ROOM_HISTORY_OPEN;
   const share = async () =>
-    (await confirm(OPENING_HISTORY)) &&
+    (await confirm(openingHistoryTexts())) &&
     run(() => chat.client.call("updateRoom", { roomId: room.id, history }));
   const canShare = missed.isAdded && hidesHistory(room) && isRoomOwner(room);
   const canAdd = missed.outsiders.length > 0 && !missed.isAdded && !isDirect(room);

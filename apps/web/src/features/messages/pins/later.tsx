@@ -8,7 +8,7 @@ import { MenuEntry } from "../../../ui/menu-entry.tsx";
 import { showPanel } from "../../../ui/open-panel.ts";
 import { PIN } from "./icon.ts";
 import { PinsPanel } from "./pins-panel.tsx";
-import { english, t } from "./texts.ts";
+import { t, unfilled } from "./texts.ts";
 
 const showPins = () => showPanel(PinsPanel);
 
@@ -21,12 +21,12 @@ export const additions: LaterAdditions = {
       rank: 150,
       name: "pins",
       syntax: "none",
-      about: t("command.pins"),
+      about: () => t("command.pins"),
       run: showPins,
     },
   ],
   problems: {
-    LIMIT_REACHED: { pins: english["pins.limit"] },
+    LIMIT_REACHED: { pins: unfilled("pins.limit") },
   },
 };
 

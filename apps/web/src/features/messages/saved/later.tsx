@@ -5,7 +5,7 @@ import { MenuEntry } from "../../../ui/menu-entry.tsx";
 import { goToView } from "../../../ui/route.ts";
 import { BOOKMARK } from "./icon.ts";
 import { useIsSaved } from "./state.ts";
-import { english, t } from "./texts.ts";
+import { t, unfilled } from "./texts.ts";
 
 export const additions: LaterAdditions = {
   messageMenu: [{ rank: 20, View: SaveItem }],
@@ -14,12 +14,12 @@ export const additions: LaterAdditions = {
       rank: 50,
       name: "saved",
       syntax: "none",
-      about: t("command.savedList"),
+      about: () => t("command.savedList"),
       run: () => goToView("later"),
     },
   ],
   problems: {
-    LIMIT_REACHED: { saved: english["saved.limit"] },
+    LIMIT_REACHED: { saved: unfilled("saved.limit") },
   },
 };
 

@@ -1,7 +1,7 @@
 import { catalogue } from "../../../text/catalogue.ts";
 import { english as shared } from "../../../text/texts.ts";
 
-export const { english, t } = catalogue({
+export const { english, t, unfilled } = catalogue({
   ...shared,
   "saved.mark": "Saved",
 

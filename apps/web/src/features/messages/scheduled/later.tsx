@@ -4,7 +4,7 @@ import { ViewEntry } from "../../../ui/sidebar-entry.tsx";
 import { RemindItem, remindCommand } from "./remind.tsx";
 import { ScheduledLine, SendLaterButton } from "./send-later.tsx";
 import { isDue, useLater } from "./state.ts";
-import { english, t } from "./texts.ts";
+import { t, unfilled } from "./texts.ts";
 
 export const additions: LaterAdditions = {
   sidebarEntries: [{ rank: 50, barRank: 15, View: LaterEntry }],
@@ -12,19 +12,25 @@ export const additions: LaterAdditions = {
   composerButtons: [{ rank: 10, View: SendLaterButton }],
   underMessages: [{ rank: 7, View: ScheduledLine }],
   commands: [
-    { rank: 52, name: "remind", syntax: "any", about: t("command.remind"), run: remindCommand },
+    {
+      rank: 52,
+      name: "remind",
+      syntax: "any",
+      about: () => t("command.remind"),
+      run: remindCommand,
+    },
     {
       rank: 54,
       name: "later",
       syntax: "none",
-      about: t("command.later"),
+      about: () => t("command.later"),
       run: () => goToView("later"),
     },
   ],
   problems: {
-    INVALID_ARGUMENT: { due: english["later.badTime"], reminder: english["later.badText"] },
-    TOO_LARGE: { reminder: english["later.longText"] },
-    LIMIT_REACHED: { later: english["later.limit"] },
+    INVALID_ARGUMENT: { due: unfilled("later.badTime"), reminder: unfilled("later.badText") },
+    TOO_LARGE: { reminder: unfilled("later.longText") },
+    LIMIT_REACHED: { later: unfilled("later.limit") },
   },
 };
 

@@ -11,8 +11,9 @@ import { useOpenDialog } from "../../../ui/open-dialog.ts";
 import { goToView } from "../../../ui/route.ts";
 import { toast } from "../../../ui/toast.tsx";
 import { fullMoment } from "./moments.ts";
+import { timeInOwnWords } from "./own-words.ts";
 import { t } from "./texts.ts";
-import { FLAWS, WhenDialog } from "./when-dialog.tsx";
+import { flawTexts, WhenDialog } from "./when-dialog.tsx";
 
 async function remind(chat: Chat, dueAtMs: number, about: Message | string): Promise<void> {
   const what =
@@ -74,11 +75,17 @@ export function NewReminder({ text: given, readings = [], onClose }: NewReminder
 /** Without both a certain time and a text, the dialog asks. */
 export async function remindCommand({ chat, open }: CommandContext, typed: string) {
   const { when, rest } = reminderOf(typed, serverNowMs(chat));
+  const own = await timeInOwnWords(typed, serverNowMs(chat));
+  if (own && (when.kind !== "at" || own.rest.length < rest.length))
+    return open((dialog) => <NewReminder {...dialog} readings={own.readings} />, {
+      text: own.rest,
+    });
   const readings = when.kind === "at" ? [when.atMs, when.otherAtMs ?? []].flat() : [];
   if (when.kind === "unknown" || rest === "" || readings.length > 1)
     return open((dialog) => <NewReminder {...dialog} readings={readings} />, { text: rest });
   // The line stays in the field. An error whose reason the page doesn't know shows its message.
-  if (when.kind !== "at") throw Object.assign(new Error(FLAWS[when.kind]), { reason: when.kind });
+  if (when.kind !== "at")
+    throw Object.assign(new Error(flawTexts()[when.kind]), { reason: when.kind });
   await remind(chat, when.atMs, rest);
   return when.isRepeated ? t("later.repeated") : "";
 }

@@ -21,7 +21,7 @@ import { t } from "./texts.ts";
 import { WhenDialog } from "./when-dialog.tsx";
 
 /** By the reason with which the send was refused. */
-const FAILURES: Readonly<Record<string, string>> = {
+const failures = (): Readonly<Record<string, string>> => ({
   NOT_SENT: t("later.failedRestore"),
   ROOM_NOT_FOUND: t("later.failedLeft"),
   NOT_A_MEMBER: t("later.failedLeft"),
@@ -31,7 +31,7 @@ const FAILURES: Readonly<Record<string, string>> = {
   MESSAGE_NOT_FOUND: t("later.failedThread"),
   ACCOUNT_NOT_FOUND: t("later.failedAccount"),
   PERMISSION_DENIED: t("later.failedAccount"),
-};
+});
 
 interface CardProps {
   readonly item: LaterItem;
@@ -86,7 +86,7 @@ function Scheduled({ item }: Pick<CardProps, "item">) {
           <Icon name="attach" /> <bdi>{item.fileNames.map(plainName).join(", ")}</bdi>
         </small>
       )}
-      {isDue(item) && <p className="problem">{FAILURES[item.failure] ?? t("later.failed")}</p>}
+      {isDue(item) && <p className="problem">{failures()[item.failure] ?? t("later.failed")}</p>}
     </>
   );
 }

@@ -1,9 +1,10 @@
 // Scheduling the draft, and the line that says what is scheduled for a conversation.
-import { memo } from "react";
+
 import type { ComposerButtonProps, ListPlace } from "../../../core/feature.ts";
 import { useIsSurelyUpgraded } from "../../../releases/0.2.0.ts";
 import { useChat, useServerNowMs } from "../../../ui/chat-context.ts";
 import { IconButton } from "../../../ui/icon.tsx";
+import { memo } from "../../../ui/in-language.tsx";
 import { useOpenDialog } from "../../../ui/open-dialog.ts";
 import { linkToView } from "../../../ui/route.ts";
 import { unreachedOf } from "../mentions/state.ts";

@@ -19,13 +19,13 @@ const usualAt = (nowMs: number): readonly [string, string][] => [
   [nextWeek(nowMs), t("later.nextWeek")],
 ];
 
-export const FLAWS: Readonly<Record<Exclude<When["kind"], "at">, string>> = {
+export const flawTexts = (): Readonly<Record<Exclude<When["kind"], "at">, string>> => ({
   unknown: t("later.noTime"),
   invalid: t("later.noTime"),
   skipped: t("later.skipped"),
   past: t("later.past"),
   far: t("later.badTime"),
-};
+});
 
 interface WhenDialogProps extends Closable, PropsWithChildren {
   readonly title: string;
@@ -49,7 +49,7 @@ export function WhenDialog(props: WhenDialogProps) {
   const pick = (text: string) => {
     // The dialog may have been open for a while.
     const when = whenOf(text, serverNowMs(chat));
-    setFlaw(when.kind === "at" ? "" : FLAWS[when.kind]);
+    setFlaw(when.kind === "at" ? "" : flawTexts()[when.kind]);
     if (when.kind === "at" && !isBusy) void run(() => onPick(when.atMs).then(onClose));
   };
   const custom = whenOf(typed, nowMs);

@@ -13,7 +13,7 @@ export const search: Feature = {
     {
       rank: 20,
       keys: "Ctrl Shift F",
-      about: t("keys.search"),
+      about: () => t("keys.search"),
       run: () => searchFor(),
     },
   ],
@@ -21,7 +21,7 @@ export const search: Feature = {
     {
       rank: 110,
       keys: "/",
-      about: t("room.searchHere"),
+      about: () => t("room.searchHere"),
       matches: (event) => isPressed(event, "/") && event.target !== null && !isTyping(event.target),
       run: (_, list) => {
         if (list?.threadRootSeq === 0) searchHere();

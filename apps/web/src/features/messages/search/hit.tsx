@@ -8,9 +8,9 @@ import {
   snippetOf,
 } from "@parley/client/browser";
 import { lineOf } from "@parley/protocol/text";
-import { memo } from "react";
 import { Excerpt } from "../../../core/messages/excerpt.tsx";
 import { Icon } from "../../../ui/icon.tsx";
+import { memo } from "../../../ui/in-language.tsx";
 import { useMentioned } from "../../../ui/markdown/mentioned.ts";
 import { lineFor } from "../../../ui/markdown/summary.tsx";
 

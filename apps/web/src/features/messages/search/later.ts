@@ -1,6 +1,6 @@
 import type { LaterAdditions } from "../../../core/feature.ts";
 import { searchFor } from "./open.ts";
-import { english, t } from "./texts.ts";
+import { t, unfilled } from "./texts.ts";
 
 export const additions: LaterAdditions = {
   commands: [
@@ -8,26 +8,26 @@ export const additions: LaterAdditions = {
       rank: 40,
       name: "search",
       syntax: "text",
-      about: t("command.search"),
+      about: () => t("command.search"),
       run: (_, text) => searchFor(text),
     },
   ],
   problems: {
     INVALID_ARGUMENT: {
-      search: english["search.wordLimit"],
-      search_quote: english["search.badQuote"],
-      search_word: english["search.badWord"],
-      search_star: english["search.badStar"],
-      search_stars: english["search.badStars"],
-      search_filter: english["search.badFilter"],
-      search_has: english["search.badHas"],
-      search_day: english["search.badDay"],
-      search_unknown: english["search.unknown"],
-      search_or: english["search.or"],
-      search_cut: english["search.cut"],
+      search: unfilled("search.wordLimit"),
+      search_quote: unfilled("search.badQuote"),
+      search_word: unfilled("search.badWord"),
+      search_star: unfilled("search.badStar"),
+      search_stars: unfilled("search.badStars"),
+      search_filter: unfilled("search.badFilter"),
+      search_has: unfilled("search.badHas"),
+      search_day: unfilled("search.badDay"),
+      search_unknown: unfilled("search.unknown"),
+      search_or: unfilled("search.or"),
+      search_cut: unfilled("search.cut"),
     },
-    TOO_LARGE: { search: english["search.tooLong"] },
-    ACCOUNT_NOT_FOUND: { search: english["search.nobody"] },
-    ROOM_NOT_FOUND: { search: english["search.noRoom"] },
+    TOO_LARGE: { search: unfilled("search.tooLong") },
+    ACCOUNT_NOT_FOUND: { search: unfilled("search.nobody") },
+    ROOM_NOT_FOUND: { search: unfilled("search.noRoom") },
   },
 };

@@ -1,7 +1,7 @@
 import { catalogue, type PlainKeyOf } from "../../../text/catalogue.ts";
 import { english as shared } from "../../../text/texts.ts";
 
-export const { english, t } = catalogue({
+export const { english, t, unfilled } = catalogue({
   ...shared,
   "room.searchHere": "Search this room",
   "keys.search": "Search messages",

@@ -15,7 +15,7 @@ export const threads: Feature = {
       rank: 10,
       View: ThreadPanel,
       isOpen: ({ thread }) => thread > 0,
-      closeLabel: t("room.closeThread"),
+      closeLabel: () => t("room.closeThread"),
     },
   ],
   messageFooters: [{ rank: 10, View: Replies }],
@@ -23,7 +23,7 @@ export const threads: Feature = {
     {
       rank: 10,
       icon: "thread",
-      label: t("message.thread"),
+      label: () => t("message.thread"),
       isInThreads: false,
       shortcut: "T",
       run: ({ roomId, seq }) => goTo(roomId, 0, seq),

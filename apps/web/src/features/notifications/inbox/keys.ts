@@ -10,16 +10,60 @@ import { undoClearing } from "./clearing.ts";
 import { t } from "./texts.ts";
 
 export const SHORTCUTS: readonly Shortcut[] = [
-  { rank: 141, keys: "Ctrl Shift M", about: t("keys.inbox"), run: () => goToView("inbox") },
-  { rank: 142, keys: "Ctrl Shift H", about: t("keys.threads"), run: () => goToView("threads") },
-  { rank: 143, keys: "Ctrl Shift A", about: t("keys.catchUp"), run: () => goToView("catch-up") },
-  onItem(144, "J", t("keys.itemNext"), (item) => step(item, 1), "↓"),
-  onItem(145, "K", t("keys.itemPrevious"), (item) => step(item, -1), "↑"),
-  onItem(146, "O", t("keys.itemOpen"), (item) => press(item, "O"), "Enter"),
-  onItem(147, "R", t("keys.itemReply"), reply),
-  onItem(148, "E", t("keys.itemRead"), (item) => press(item, "E") || step(item, 1)),
-  onItem(149, "U", t("keys.itemUnread"), (item) => press(item, "U")),
-  { rank: 150, keys: "Z", about: t("keys.itemUndo"), matches: inList("Z"), run: undoClearing },
+  { rank: 141, keys: "Ctrl Shift M", about: () => t("keys.inbox"), run: () => goToView("inbox") },
+  {
+    rank: 142,
+    keys: "Ctrl Shift H",
+    about: () => t("keys.threads"),
+    run: () => goToView("threads"),
+  },
+  {
+    rank: 143,
+    keys: "Ctrl Shift A",
+    about: () => t("keys.catchUp"),
+    run: () => goToView("catch-up"),
+  },
+  onItem(
+    144,
+    "J",
+    () => t("keys.itemNext"),
+    (item) => step(item, 1),
+    "↓",
+  ),
+  onItem(
+    145,
+    "K",
+    () => t("keys.itemPrevious"),
+    (item) => step(item, -1),
+    "↑",
+  ),
+  onItem(
+    146,
+    "O",
+    () => t("keys.itemOpen"),
+    (item) => press(item, "O"),
+    "Enter",
+  ),
+  onItem(147, "R", () => t("keys.itemReply"), reply),
+  onItem(
+    148,
+    "E",
+    () => t("keys.itemRead"),
+    (item) => press(item, "E") || step(item, 1),
+  ),
+  onItem(
+    149,
+    "U",
+    () => t("keys.itemUnread"),
+    (item) => press(item, "U"),
+  ),
+  {
+    rank: 150,
+    keys: "Z",
+    about: () => t("keys.itemUndo"),
+    matches: inList("Z"),
+    run: undoClearing,
+  },
 ];
 
 /** `alias` counts only on the item itself, because its controls have their own use for it. */
@@ -37,7 +81,7 @@ function inList(keys: string, alias = keys) {
 function onItem(
   rank: number,
   keys: string,
-  about: string,
+  about: () => string,
   act: (item: HTMLElement) => void,
   alias?: string,
 ): Shortcut {

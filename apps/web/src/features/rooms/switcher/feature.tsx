@@ -18,7 +18,7 @@ export const switcher: Feature = {
     {
       rank: 10,
       keys: KEYS,
-      about: t("keys.jump"),
+      about: () => t("keys.jump"),
       run: (open) => open(QuickSwitcher),
     },
   ],

@@ -15,7 +15,7 @@ export const shortcuts: Feature = {
     {
       rank: 30,
       keys: "Ctrl /",
-      about: t("keys.list"),
+      about: () => t("keys.list"),
       run: (open) => open(List),
     },
   ],

@@ -5,7 +5,8 @@ import { keyNames } from "../../../text/keys.ts";
 import { type Closable, Modal } from "../../../ui/modal.tsx";
 import { t } from "./texts.ts";
 
-interface KeyRow extends Pick<Shortcut, "rank" | "keys" | "about"> {
+interface KeyRow extends Pick<Shortcut, "rank" | "keys"> {
+  readonly about: string;
   readonly isInList?: boolean;
 }
 
@@ -42,7 +43,11 @@ const coreKeys = (): readonly KeyRow[] => [
 
 export function ShortcutsDialog({ onClose }: Closable) {
   const inList = useAdded("listShortcuts").map((one) => ({ ...one, isInList: true }));
-  const rows = byRank<KeyRow>([...coreKeys(), ...useAdded("shortcuts"), ...inList]);
+  const added = [...useAdded("shortcuts"), ...inList].map((one) => ({
+    ...one,
+    about: one.about(),
+  }));
+  const rows = byRank<KeyRow>([...coreKeys(), ...added]);
   return (
     <Modal title={t("keys.title")} className="wide" onClose={onClose}>
       <Keys rows={rows.filter(({ isInList }) => !isInList)} />

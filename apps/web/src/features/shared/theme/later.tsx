@@ -13,11 +13,12 @@ export const additions: LaterAdditions = {
   ],
 };
 
-const THEMES = [
-  ["device", t("settings.coloursDevice")],
-  ["light", t("settings.coloursLight")],
-  ["dark", t("settings.coloursDark")],
-] as const;
+const themes = () =>
+  [
+    ["device", t("settings.coloursDevice")],
+    ["light", t("settings.coloursLight")],
+    ["dark", t("settings.coloursDark")],
+  ] as const;
 
 function Theme() {
   const [theme, setTheme] = useState(coloursChosen);
@@ -25,7 +26,9 @@ function Theme() {
     chooseColours(wanted);
     setTheme(wanted);
   };
-  return <Choice label={t("settings.colours")} value={theme} options={THEMES} onChange={choose} />;
+  return (
+    <Choice label={t("settings.colours")} value={theme} options={themes()} onChange={choose} />
+  );
 }
 
 function Formatting() {

@@ -12,6 +12,7 @@ import {
 import { read, write } from "../../../../chat/local-storage.ts";
 import { perChat } from "../../../../chat/per-chat.ts";
 import { problemText } from "../../../../text/problem-text.ts";
+import { inPageLanguage } from "../../../../text/server-words.ts";
 import { t } from "./texts.ts";
 import { entriesOf, fileHandling } from "./zip.ts";
 
@@ -28,7 +29,7 @@ export interface MoveState {
 const UNFINISHED = "parley:unfinished-import";
 const START: MoveState = { step: "choosing", isStale: false, percent: 0, problem: "" };
 const textOf = (cause: unknown) =>
-  cause instanceof ImportRefused ? cause.message : problemText(cause);
+  cause instanceof ImportRefused ? inPageLanguage(cause.message) : problemText(cause);
 
 export class Move extends ObservableValue<MoveState> {
   /** By Slack's id. They begin as Parley's proposal. */

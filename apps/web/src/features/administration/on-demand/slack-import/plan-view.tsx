@@ -1,4 +1,5 @@
 // The plan of an import, in which the owner says who is who, and which room gets a taken name.
+
 import { RoomVisibility } from "@parley/client/browser";
 import {
   type Plan,
@@ -8,6 +9,7 @@ import {
 } from "@parley/slack/import";
 import { useState } from "react";
 import { formatList } from "../../../../text/locale.ts";
+import { inPageLanguage } from "../../../../text/server-words.ts";
 import { useChat } from "../../../../ui/chat-context.ts";
 import { Choice, Switch } from "../../../../ui/form.tsx";
 import { folded, plainName } from "../../../../ui/format.ts";
@@ -144,7 +146,7 @@ function People({ move, plan }: PlanProps) {
   const outcome = (listed: PlannedPerson) => {
     const { id, why, username } = latest.get(listed.id) ?? listed;
     const problem = plan.problems.find(({ slackId }) => slackId === id);
-    if (problem) return <Alert as="small" text={problem.message} />;
+    if (problem) return <Alert as="small" text={inPageLanguage(problem.message)} />;
     return t(PERSON_TEXTS[why], { name: username });
   };
   return (

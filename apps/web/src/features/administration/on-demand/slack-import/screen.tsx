@@ -1,6 +1,8 @@
 // The console's screen for moving in from Slack: the zip, the plan, the progress and the report.
+
 import type { Report } from "@parley/slack/import";
 import { formatNumber } from "../../../../text/locale.ts";
+import { inPageLanguage } from "../../../../text/server-words.ts";
 import { useChat } from "../../../../ui/chat-context.ts";
 import { FileButton } from "../../../../ui/form.tsx";
 import { shortMoment } from "../../../../ui/format.ts";
@@ -73,7 +75,7 @@ function ReportView({ report: { counts, done, notes, skipped } }: { readonly rep
       {notes.length > 0 && (
         <ul>
           {[...new Set(notes)].map((note) => (
-            <li key={note}>{note}</li>
+            <li key={note}>{inPageLanguage(note)}</li>
           ))}
         </ul>
       )}
@@ -89,7 +91,7 @@ function ReportView({ report: { counts, done, notes, skipped } }: { readonly rep
           <tbody>
             {sorted.map(({ why, count, examples }) => (
               <tr key={why}>
-                <td>{why}</td>
+                <td>{inPageLanguage(why)}</td>
                 <td>{formatNumber(count)}</td>
                 <td data-minor>
                   <small>{examples.slice(0, EXAMPLES_SHOWN).map(dated).join(", ")}</small>

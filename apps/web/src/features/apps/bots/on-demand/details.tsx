@@ -29,29 +29,32 @@ const {
   BOT_TOKEN_KIND_CLIENT_SECRET: CLIENT_SECRET,
 } = BotTokenKind;
 
-const KINDS = new Map<BotTokenKind, string>([
-  [API, t("bot.apiToken")],
-  [APP, t("bot.appToken")],
-  [WEBHOOK, t("bot.webhook")],
-  [CLIENT_SECRET, t("bot.clientSecret")],
-]);
-const SCOPES = new Map<BotScope, string>([
-  [BotScope.BOT_SCOPE_WRITE, t("bot.write")],
-  [BotScope.BOT_SCOPE_READ, t("bot.read")],
-  [BotScope.BOT_SCOPE_REACT, t("bot.react")],
-  [BotScope.BOT_SCOPE_FILES, t("bot.files")],
-  [BotScope.BOT_SCOPE_PEOPLE, t("bot.people")],
-  [BotScope.BOT_SCOPE_JOIN, t("bot.join")],
-  [BotScope.BOT_SCOPE_EMAIL, t("bot.email")],
-  [BotScope.BOT_SCOPE_PINS, t("bot.pins")],
-  [BotScope.BOT_SCOPE_ROOMS, t("bot.rooms")],
-]);
-const DEFAULT_SCOPES = [...SCOPES.keys()].filter((scope) => scope <= BotScope.BOT_SCOPE_JOIN);
-const REVOKING = {
+const kindTexts = () =>
+  new Map<BotTokenKind, string>([
+    [API, t("bot.apiToken")],
+    [APP, t("bot.appToken")],
+    [WEBHOOK, t("bot.webhook")],
+    [CLIENT_SECRET, t("bot.clientSecret")],
+  ]);
+const scopeTexts = () =>
+  new Map<BotScope, string>([
+    [BotScope.BOT_SCOPE_WRITE, t("bot.write")],
+    [BotScope.BOT_SCOPE_READ, t("bot.read")],
+    [BotScope.BOT_SCOPE_REACT, t("bot.react")],
+    [BotScope.BOT_SCOPE_FILES, t("bot.files")],
+    [BotScope.BOT_SCOPE_PEOPLE, t("bot.people")],
+    [BotScope.BOT_SCOPE_JOIN, t("bot.join")],
+    [BotScope.BOT_SCOPE_EMAIL, t("bot.email")],
+    [BotScope.BOT_SCOPE_PINS, t("bot.pins")],
+    [BotScope.BOT_SCOPE_ROOMS, t("bot.rooms")],
+  ]);
+const defaultScopes = () =>
+  [...scopeTexts().keys()].filter((scope) => scope <= BotScope.BOT_SCOPE_JOIN);
+const revoking = () => ({
   title: t("bot.revokeQuestion"),
   text: t("bot.revokeText"),
   action: t("bot.revoke"),
-};
+});
 
 interface Props {
   readonly bot: Bot;
@@ -113,14 +116,16 @@ export function BotDetails(props: Props) {
 function TokenRow({ token, run }: { readonly token: BotToken; readonly run: Run }) {
   const { client } = useChat();
   const room = useRooms().rooms.find(({ id }) => id === token.roomId);
-  const reach = room ? `#${room.name}` : token.scopes.map((scope) => SCOPES.get(scope)).join(", ");
+  const reach = room
+    ? `#${room.name}`
+    : token.scopes.map((scope) => scopeTexts().get(scope)).join(", ");
   const revoke = async () =>
-    (await confirm(REVOKING)) &&
+    (await confirm(revoking())) &&
     run(() => client.call("revokeBotToken", { tokenId: token.id }), t("bot.revoked"));
   return (
     <li>
       <span className="person">
-        <b>{KINDS.get(token.kind)}</b>
+        <b>{kindTexts().get(token.kind)}</b>
         <small>{[reach, lastUse([token])].filter(Boolean).join(" · ")}</small>
         {token.paused && <small className="paused">{t("bot.paused")}</small>}
       </span>
@@ -135,7 +140,7 @@ function NewToken({ bot, account, run }: Props) {
   const rooms = useRooms().rooms.filter((room) => !isDirect(room));
   const [kind, setKind] = useState<BotTokenKind>(API);
   const [roomId, setRoomId] = useState(rooms[0]?.id ?? 0);
-  const [scopes, setScopes] = useState<BotScope[]>(bot.manifest?.scopes ?? DEFAULT_SCOPES);
+  const [scopes, setScopes] = useState<BotScope[]>(bot.manifest?.scopes ?? defaultScopes());
   const [made, setMade] = useState<{ label: string; value: string }>();
   const toggle = (scope: BotScope) =>
     setScopes(scopes.includes(scope) ? scopes.filter((one) => one !== scope) : [...scopes, scope]);
@@ -147,12 +152,12 @@ function NewToken({ bot, account, run }: Props) {
     };
     const token = await addBotToken(client, account, wanted);
     setMade({
-      label: KINDS.get(kind) ?? "",
+      label: kindTexts().get(kind) ?? "",
       value: kind === WEBHOOK ? location.origin + token : token,
     });
   };
   const isReady = kind === API ? scopes.length > 0 : kind !== WEBHOOK || roomId !== 0;
-  const kinds = [...KINDS].filter(
+  const kinds = [...kindTexts()].filter(
     ([one]) => one !== CLIENT_SECRET || bot.manifest?.redirectUrls[0],
   );
   return (
@@ -168,7 +173,7 @@ function NewToken({ bot, account, run }: Props) {
       )}
       {kind === API && (
         <fieldset className="scopes" aria-label={t("bot.scopes")}>
-          {[...SCOPES].map(([scope, name]) => (
+          {[...scopeTexts()].map(([scope, name]) => (
             <label key={scope}>
               <input
                 type="checkbox"

@@ -1,4 +1,5 @@
 // Sets an app up from its manifest. The admin first sees what it may do, and what Parley lacks.
+
 import {
   type Account,
   addBotToken,
@@ -11,6 +12,7 @@ import {
 } from "@parley/client/browser";
 import { type AppPlan, readManifest } from "@parley/slack/manifest";
 import { useId, useMemo, useState } from "react";
+import { inPageLanguage } from "../../../../text/server-words.ts";
 import { useChat } from "../../../../ui/chat-context.ts";
 import { Field, Form, type Submit } from "../../../../ui/form.tsx";
 import type { Run } from "../../../../ui/hooks.ts";
@@ -25,7 +27,7 @@ function planIn(text: string): { plan?: AppPlan; problem?: string } {
   try {
     return text.trim() === "" ? {} : { plan: readManifest(text) };
   } catch (cause) {
-    return { problem: (cause as Error).message };
+    return { problem: inPageLanguage((cause as Error).message) };
   }
 }
 

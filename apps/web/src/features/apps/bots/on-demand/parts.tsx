@@ -20,11 +20,11 @@ import { useRefresh } from "../../../../ui/refresh.ts";
 import { t } from "./texts.ts";
 
 const REFRESH_MS = 3_000;
-const KEEPING = {
+const keeping = () => ({
   title: t("hooks.keepQuestion"),
   text: t("hooks.keepText"),
   action: t("hooks.keep"),
-};
+});
 
 /** All bots, or a room's webhooks. `run` loads them again afterwards. */
 export function useBots(roomId: number) {
@@ -79,7 +79,7 @@ export function Keep({ token, run }: { readonly token: BotToken; readonly run: R
   const { client } = useChat();
   if (!token.paused || token.kind !== BotTokenKind.BOT_TOKEN_KIND_WEBHOOK) return null;
   const keep = async () =>
-    (await confirm(KEEPING)) &&
+    (await confirm(keeping())) &&
     run(() => client.call("keepWebhook", { tokenId: token.id }), t("hooks.kept"));
   return <QuietButton label={t("hooks.keep")} onClick={keep} />;
 }

@@ -1,4 +1,5 @@
 // A view's blocks, and what is entered in them.
+
 import {
   AppUse,
   type AppView,
@@ -11,6 +12,7 @@ import {
 } from "@parley/client/browser";
 import { useId } from "react";
 import { CardView } from "../../../../core/messages/card-view.tsx";
+import { inPageLanguage } from "../../../../text/server-words.ts";
 import { useChat, useRooms } from "../../../../ui/chat-context.ts";
 import { confirm } from "../../../../ui/confirm.tsx";
 import type { Run } from "../../../../ui/hooks.ts";
@@ -106,7 +108,7 @@ export function Blocks({ view, entries, setEntries, errors, run }: BlocksProps) 
             ))}
             {error && (
               <div id={`${id}-${at}`} className="error">
-                <Alert as="small" text={error} />
+                <Alert as="small" text={inPageLanguage(error)} />
               </div>
             )}
           </div>
