@@ -86,6 +86,7 @@ export default defineConfig(({ mode }) => {
               "packages/*/{src,test}/**/*.test.ts",
               "apps/web/src/**/*.test.{ts,tsx}",
               "bench/**/*.test.ts",
+              "scripts/languages/*.test.ts",
             ],
             exclude: [...exclude, WORLDS, PLATFORM, ON_A_MACHINE, ...mocking],
             setupFiles: BRIEF_PROPERTIES,

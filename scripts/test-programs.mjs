@@ -15,6 +15,7 @@ const FOR_SLOW_TESTS = [
   { name: "nginx", package: "nginx-light" },
   { name: "swift/proxy", package: "python3-swift" },
   { name: "noto/NotoColorEmoji.ttf", package: "fonts-noto-color-emoji" },
+  { name: "droid/DroidSansFallbackFull.ttf", package: "fonts-droid-fallback" },
 ];
 const FOR_EXTRA_TESTS = [
   ...["podman", "runc", "aardvark-dns", "netavark", "docker-compose"].map(namedAlike),

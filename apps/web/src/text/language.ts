@@ -32,8 +32,10 @@ function show(language: Language, texts: Catalogue): void {
 /** Rejects if the catalogue does not load. It is then tried again whenever the network is back. */
 function follow(): Promise<void> {
   const language = isPseudo ? "en" : bestLanguage([chosen, ...navigator.languages]);
-  const textsOf = async (): Promise<Catalogue> =>
-    (await Promise.all([languageFile<Catalogue>(language, "texts"), loadServerTexts()]))[0] ?? {};
+  const textsOf = async (): Promise<Catalogue> => {
+    const mayFail = loadServerTexts().catch(() => {});
+    return (await Promise.all([languageFile<Catalogue>(language, "texts"), mayFail]))[0] ?? {};
+  };
   stopLoading();
   return new Promise((resolve, reject) => {
     stopLoading = keepLoading(async (signal) => {
