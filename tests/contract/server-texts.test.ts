@@ -14,7 +14,7 @@ test("each sentence that the page translates is still in the servers' sources", 
     /^(server|pushed)\./.test(key),
   );
   // One sentence names its host only if it knows it.
-  const piecesOf = (text: string) => text.split(/(?: at)? ?\{\w+\} ?/);
+  const piecesOf = (text: string) => text.split(/(?: at)? ?\(?\{\w+\}\)? ?/);
   const lost = all.filter(([, text]) => !piecesOf(text).every((piece) => sources.includes(piece)));
   expect(lost).toEqual([]);
 });

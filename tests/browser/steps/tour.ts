@@ -149,8 +149,8 @@ export async function views(
   await look("chosen messages");
   await page.getByRole("button", { name: said("selection.done") }).click();
   await page.locator('input[type="file"]').setInputFiles([
-    { name: "list.txt", mimeType: "text/plain", buffer: Buffer.from("bread") },
-    { name: "empty.txt", mimeType: "text/plain", buffer: Buffer.alloc(0) },
+    { name: "1.txt", mimeType: "text/plain", buffer: Buffer.from("bread") },
+    { name: "0.txt", mimeType: "text/plain", buffer: Buffer.alloc(0) },
   ]);
   await page.locator(".uploads .problem").waitFor();
   await look("chosen files");

@@ -1,7 +1,14 @@
-const APPLE: Readonly<Record<string, string>> = { Ctrl: "⌘", Shift: "⇧", Alt: "⌥" };
-const isAppleDevice = /^(?:Mac|iP)/.test(globalThis.navigator?.platform ?? "");
+import { t } from "./texts.ts";
 
-/** Turns "Ctrl K" into "⌘ K" on Apple devices. */
+const APPLE: Readonly<Record<string, string>> = { Ctrl: "⌘", Shift: "⇧", Alt: "⌥" };
+export const isAppleDevice = /^(?:Mac|iP)/.test(globalThis.navigator?.platform ?? "");
+
+/** Turns "Ctrl K" into "⌘ K" on Apple devices, and into "Strg K" in German. */
 export function keyNames(keys: string, isApple = isAppleDevice): string {
-  return isApple ? keys.replace(/\p{L}+/gu, (name) => APPLE[name] ?? name) : keys;
+  const own: Readonly<Record<string, string>> = {
+    ...{ Ctrl: t("key.ctrl"), Shift: t("key.shift"), Enter: t("key.enter") },
+    ...{ Escape: t("key.escape"), Delete: t("key.delete") },
+    ...(isApple && APPLE),
+  };
+  return keys.replace(/\p{L}+/gu, (name) => own[name] ?? name);
 }

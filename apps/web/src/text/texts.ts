@@ -43,7 +43,14 @@ export const { english, t, rich } = catalogue({
 
   "name.none": "(no name)",
   "name.unknown": "(unknown)",
+  "name.deleted": "deleted account",
   "name.self": "Notes to self",
+
+  "key.ctrl": "Ctrl",
+  "key.shift": "Shift",
+  "key.enter": "Enter",
+  "key.escape": "Escape",
+  "key.delete": "Delete",
 
   "day.today": "Today",
   "day.yesterday": "Yesterday",

@@ -7,7 +7,7 @@ import {
 } from "@parley/client/browser";
 import { isolated } from "../text/catalogue.ts";
 import { dateFormat, perLocale } from "../text/locale.ts";
-import { t } from "../text/texts.ts";
+import { english, t } from "../text/texts.ts";
 
 export const HOUR_MS = 60 * 60 * 1000;
 export const DAY_MS = 24 * HOUR_MS;
@@ -72,6 +72,8 @@ const INVISIBLE = new RegExp(
 );
 
 export function plainName(name: string): string {
+  // The servers give such an account that name, in English.
+  if (name === english["name.deleted"]) return t("name.deleted");
   const visible = name.replace(INVISIBLE, "$1");
   return visible.trim() === "" ? t("name.none") : visible;
 }

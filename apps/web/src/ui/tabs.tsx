@@ -10,36 +10,28 @@ interface TabsProps {
 
 /** A tab that was visited keeps its state, such as typed text or a link that is shown only once. */
 export function Tabs({ tabs, initial }: TabsProps) {
-  const shown = tabs.filter((tab) => tab !== false);
-  const [visited, setVisited] = useState([initial]);
+  // By position, because labels change with the language.
+  const shown = tabs.flatMap((tab, at) =>
+    tab ? { id: `${at}`, label: tab[0], content: tab[1] } : [],
+  );
+  const first = shown.find(({ label }) => label === initial)?.id ?? "0";
+  const [visited, setVisited] = useState([first]);
   // A tab may go away, as when a role is lost.
-  const open = visited.findLast((one) => shown.some(([label]) => label === one)) ?? initial;
-  const visit = (label: string) => setVisited([...visited.filter((one) => one !== label), label]);
+  const open = visited.findLast((one) => shown.some(({ id }) => id === one)) ?? first;
+  const visit = (id: string) => setVisited([...visited.filter((one) => one !== id), id]);
   return (
-    <Root
-      className="tabs"
-      value={encodeURI(open)}
-      onValueChange={(value) => visit(decodeURI(value))}
-      dir={locale.direction}
-    >
+    <Root className="tabs" value={open} onValueChange={visit} dir={locale.direction}>
       <List>
-        {shown.map(([label]) => (
-          // Values end up in ids, which can't contain spaces.
-          <Trigger key={label} value={encodeURI(label)}>
+        {shown.map(({ id, label }) => (
+          <Trigger key={id} value={id}>
             {label}
           </Trigger>
         ))}
       </List>
-      {shown.map(([label, content]) => (
-        <Content
-          key={label}
-          value={encodeURI(label)}
-          tabIndex={-1}
-          forceMount
-          hidden={label !== open}
-        >
-          <Activity mode={label === open ? "visible" : "hidden"}>
-            {visited.includes(label) && content}
+      {shown.map(({ id, content }) => (
+        <Content key={id} value={id} tabIndex={-1} forceMount hidden={id !== open}>
+          <Activity mode={id === open ? "visible" : "hidden"}>
+            {visited.includes(id) && content}
           </Activity>
         </Content>
       ))}

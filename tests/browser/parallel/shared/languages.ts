@@ -52,15 +52,18 @@ function textOf(page: Page): Promise<string> {
   }, `${NOT_TRANSLATED}, ${DATA}`);
 }
 
-function isClean(page: Page, language: Language, view: string): Promise<void> {
+/** For translators: a folder that gets a picture of each view. */
+const PICTURES = process.env.PARLEY_TEST_PICTURES;
+
+async function isClean(page: Page, language: Language, view: string): Promise<void> {
   const found = async () => ({
     english: englishIn(language, await textOf(page)),
     cutOff: await cutOff(page),
   });
-  return vi.waitFor(
-    async () => expect(await found(), view).toEqual({ english: [], cutOff: [] }),
-    PATIENCE_MS,
-  );
+  const clean = { english: [], cutOff: [] };
+  await vi.waitFor(async () => expect(await found(), view).toEqual(clean), PATIENCE_MS);
+  if (PICTURES)
+    await page.screenshot({ path: `${PICTURES}/${language}/${view.replaceAll("/", " ")}.png` });
 }
 
 /** A team with a mail server, whose owner has asked something in its default room. */
@@ -152,7 +155,7 @@ async function journey(language: Language, context: TestContext): Promise<void> 
     await page.locator(`.screens a[href="${href}"]`).click();
     await page.locator(`.screens a[href="${href}"][aria-current]`).waitFor();
     // Its details are the servers' own words.
-    if (!href?.endsWith("audit")) await look(`the console's ${href}`);
+    if (!href?.endsWith("audit-log")) await look(`the console's ${href}`);
   }
   await page.setViewportSize(PHONE);
   await page.goto(new URL(`/r/${roomId}`, link).href);

@@ -20,8 +20,9 @@ export interface BoxProps {
   readonly events: DOMAttributes<Field>;
 }
 
-/** Detecting the direction of very many lines is slow. */
-const directionOf = (text: string) => (text.length > LIMITS.bodyBytesMax ? undefined : "auto");
+/** An empty field has the page's direction. Detecting that of very many lines is slow. */
+const directionOf = ({ length }: string) =>
+  length === 0 || length > LIMITS.bodyBytesMax ? undefined : "auto";
 
 export function EditorBox(props: BoxProps) {
   const { field, roomId, value, label, placeholder, isReadOnly = false, events } = props;

@@ -1,5 +1,5 @@
 import { type KeyboardEvent, type MouseEvent, useState } from "react";
-import { keyNames } from "../../text/keys.ts";
+import { isAppleDevice, keyNames } from "../../text/keys.ts";
 import { locale } from "../../text/locale.ts";
 import { IconButton } from "../../ui/icon.tsx";
 import { isPressed } from "../../ui/keyboard.ts";
@@ -27,7 +27,7 @@ export function onFormatKey(event: FieldKey): boolean {
   const field = event.currentTarget;
   if (event.key === "Backspace") return edit(field, removeEmptyFormat);
   // On a Mac, Ctrl B moves the cursor.
-  if (!(keyNames("Ctrl") === "Ctrl" ? event.ctrlKey : event.metaKey)) return false;
+  if (!(isAppleDevice ? event.metaKey : event.ctrlKey)) return false;
   const [name] = BUTTONS.find(([, , keys]) => keys && isPressed(event, keys)) ?? [];
   const opensSwitcher = name === "link" && field.selectionStart === field.selectionEnd;
   return name !== undefined && !opensSwitcher && edit(field, FORMATS[name]);

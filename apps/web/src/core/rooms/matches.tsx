@@ -29,7 +29,7 @@ export function matches(
   recentIds: readonly number[] = [],
 ): readonly Room[] {
   const wanted = folded(text.trim());
-  const words = wanted.split(/[\s,]+/);
+  const words = wanted.split(/[\s,،、，]+/);
   const ranked = rooms.flatMap((room) => {
     const name = folded(`${roomName(room, ownId)} ${room.peer?.username ?? ""}`.trim());
     const at = name.indexOf(wanted);

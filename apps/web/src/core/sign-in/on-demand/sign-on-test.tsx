@@ -2,29 +2,30 @@
 
 import { AccountRole, type CallResult } from "@parley/client/browser";
 import { formatList } from "../../../text/locale.ts";
+import { inPageLanguage } from "../../../text/server-words.ts";
 import { Alert } from "../../../ui/parts.tsx";
 import { t } from "./texts.ts";
 
 export type TestOutcome = CallResult<"testSignOn">;
 
-const ROLES: Readonly<Record<number, string>> = {
+const roleNames = (): Readonly<Record<number, string>> => ({
   [AccountRole.ACCOUNT_ROLE_OWNER]: t("ssoTest.owner"),
   [AccountRole.ACCOUNT_ROLE_ADMIN]: t("ssoTest.admin"),
   [AccountRole.ACCOUNT_ROLE_MEMBER]: t("ssoTest.member"),
   [AccountRole.ACCOUNT_ROLE_GUEST]: t("ssoTest.guest"),
-};
+});
 
 export function SignOnTest({ claims, refusal, account, adopted, role, groups }: TestOutcome) {
   const name = account?.username ?? "";
   const facts = [
     [t("ssoTest.account"), account?.id === 0 ? t("ssoTest.new", { name }) : name],
-    [t("ssoTest.role"), ROLES[role]],
+    [t("ssoTest.role"), roleNames()[role]],
     [t("ssoTest.groups"), formatList(groups) || t("ssoTest.noGroups")],
   ];
   return (
     <>
       {refusal ? (
-        <Alert text={t("ssoTest.refused", { refusal })} />
+        <Alert text={t("ssoTest.refused", { refusal: inPageLanguage(refusal) })} />
       ) : (
         <dl className="facts">
           {facts.map(([title, fact]) => (

@@ -53,7 +53,7 @@ function Row({ kind, botName: name, failingSinceMs, lastSuccessMs, ...rest }: De
       <td data-minor>{lastSuccessMs === 0 ? t("overview.none") : shortMoment(lastSuccessMs)}</td>
       <td data-minor>{backlog}</td>
       <td>
-        {lastError || t("overview.none")}
+        {lastError || t("overview.noError")}
         {lastErrorNodeId > 0 && <small>{t("dependency.where", where)}</small>}
       </td>
     </tr>

@@ -42,7 +42,7 @@ const filterNames = () =>
     ["all", t("filter.all")],
     ["admins", t("filter.admins")],
     ["guests", t("filter.guests")],
-    ["gone", t("staff.deactivated")],
+    ["gone", t("staff.allDeactivated")],
   ] as const;
 
 export function People({ run }: ScreenProps) {
@@ -124,7 +124,9 @@ function nameCell(person: Listed) {
 export function Addresses({ person }: { readonly person: Listed }) {
   return (
     <>
-      <small>{plainName([`@${person.username}`, person.email].filter(Boolean).join(" · "))}</small>
+      <small>
+        <bdi>{plainName([`@${person.username}`, person.email].filter(Boolean).join(" · "))}</bdi>
+      </small>
       {person.emailPaused && !person.deactivated && (
         <small className="paused">{t("staff.emailPaused")}</small>
       )}

@@ -14,7 +14,7 @@ import { useAdded } from "../../../core/additions.tsx";
 import { logoOf } from "../../../core/sign-in/on-demand/logo-field.tsx";
 import { useIsSurelyUpgraded } from "../../../releases/0.3.0.ts";
 import { useChat, useOwnAccount } from "../../../ui/chat-context.ts";
-import { FileButton, Form } from "../../../ui/form.tsx";
+import { Choice, FileButton, Form } from "../../../ui/form.tsx";
 import { type Run, useLoaded, useStore } from "../../../ui/hooks.ts";
 import { Button } from "../../../ui/parts.tsx";
 import { SettingGroup, SettingRow, TextSetting } from "../../../ui/setting.tsx";
@@ -37,7 +37,7 @@ export function TeamSettings({ run }: ScreenProps) {
   const { client } = useChat();
   const [team, { logo }] = [useTeam(), useStore(brand)];
   const update = useUpdate(run);
-  const [id, hasLanguages] = [useId(), useIsSurelyUpgraded()];
+  const hasLanguages = useIsSurelyUpgraded();
   const setLogo = (file?: File) =>
     file && run(async () => client.call("updateTeam", { logo: await logoOf(file) }), saved());
   return (
@@ -67,19 +67,12 @@ export function TeamSettings({ run }: ScreenProps) {
             )}
           </SettingRow>
           {hasLanguages && (
-            <SettingRow label={t("options.language")} hint={t("options.languageHint")} htmlFor={id}>
-              <select
-                id={id}
-                value={team.language ?? "en"}
-                onChange={({ target }) => update({ language: target.value })}
-              >
-                {Object.entries(LANGUAGES).map(([tag, name]) => (
-                  <option key={tag} value={tag} lang={tag}>
-                    {name}
-                  </option>
-                ))}
-              </select>
-            </SettingRow>
+            <Choice
+              label={t("options.language")}
+              value={team.language ?? "en"}
+              options={Object.entries(LANGUAGES)}
+              onChange={(language) => update({ language }, t("options.languageHint"))}
+            />
           )}
         </SettingGroup>
       )}

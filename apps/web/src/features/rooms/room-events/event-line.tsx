@@ -42,15 +42,16 @@ function sentenceOf(event: RoomEvent, nameOf: (account: Account) => string): str
   const { kind, people, moreCount, by } = event;
   const others = moreCount > 0 ? [t("event.others", { count: moreCount })] : [];
   const names = formatList([...people.map((one) => `${isolated(nameOf(one))}`), ...others]);
+  const count = people.length + moreCount;
   const name = by ? nameOf(by) : t("event.somebody");
   const text = event.text && plainName(event.text);
   switch (kind) {
     case ROOM_EVENT_KIND_JOINED:
-      return t("event.joined", { names });
+      return t("event.joined", { names, count });
     case ROOM_EVENT_KIND_ADDED:
-      return by ? t("event.added", { name, names }) : t("event.joined", { names });
+      return by ? t("event.added", { name, names }) : t("event.joined", { names, count });
     case ROOM_EVENT_KIND_LEFT:
-      return t("event.left", { names });
+      return t("event.left", { names, count });
     case ROOM_EVENT_KIND_RENAMED:
       return text ? t("event.renamedTo", { name, text }) : t("event.renamed", { name });
     case ROOM_EVENT_KIND_TOPIC:

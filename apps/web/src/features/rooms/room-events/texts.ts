@@ -1,9 +1,10 @@
 import { catalogue } from "../../../text/catalogue.ts";
 
 export const { english, t } = catalogue({
-  "event.joined": "{names} joined",
+  // Other languages need the number for the verb.
+  "event.joined": "{count, plural, one {{names} joined} other {{names} joined}}",
   "event.added": "{name} added {names}",
-  "event.left": "{names} left",
+  "event.left": "{count, plural, one {{names} left} other {{names} left}}",
   "event.others": "{count, plural, one {# other} other {# others}}",
   "event.somebody": "Someone",
   "event.renamed": "{name} renamed the room",
