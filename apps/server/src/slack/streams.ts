@@ -139,9 +139,14 @@ async function look(bot: Bot, place: Place): Promise<void> {
     );
     if (idleInMs > 0) lookAfter(bot, place, idleInMs);
   } catch (cause) {
-    const mayPass =
-      cause instanceof ParleyError && !["INTERNAL", "SHUTTING_DOWN"].includes(cause.reason);
-    const retryAfterS = mayPass && slackErrorOf(cause).retryAfterS;
-    if (retryAfterS) lookAfter(bot, place, retryAfterS * 1_000);
+    const isExpected = cause instanceof SlackError || cause instanceof ParleyError;
+    const isFinal =
+      cause instanceof ParleyError && ["INTERNAL", "SHUTTING_DOWN"].includes(cause.reason);
+    if (!isExpected || isFinal) return;
+    const { word, retryAfterS } = slackErrorOf(cause);
+    if (retryAfterS !== undefined) return lookAfter(bot, place, retryAfterS * 1_000);
+    forget(bot, place.id);
+    // The app hears of it only when it stops the stream.
+    if (cause instanceof ParleyError) bot.bots.noteFailure(identity.accountId, "stream", word);
   }
 }

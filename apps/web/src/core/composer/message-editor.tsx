@@ -3,6 +3,7 @@ import { hasMentionSign, namingsIn, proseOf } from "@parley/protocol/text";
 import { useEffect, useRef, useState } from "react";
 import type { Edit } from "../../chat/subjects.ts";
 import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
+import { keyNames } from "../../text/keys.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { withEmoji } from "../../ui/emoji/with-emoji.ts";
 import { FileIcon } from "../../ui/file-icon.tsx";
@@ -53,7 +54,10 @@ export function MessageEditor({ message, onDone }: MessageEditorProps) {
       <Alert text={edit.problem} />
       <div className="row-buttons">
         <small className="for-keyboards spacer">
-          {rich("composer.editingKeys", { enter: <kbd>Enter</kbd>, escape: <kbd>Escape</kbd> })}
+          {rich("composer.editingKeys", {
+            enter: <kbd>{keyNames("Enter")}</kbd>,
+            escape: <kbd>{keyNames("Escape")}</kbd>,
+          })}
         </small>
         <Button label={t("app.cancel")} onClick={edit.close} />
         <PrimaryButton label={t("composer.save")} disabled={!edit.canSave} onClick={edit.save} />

@@ -114,7 +114,7 @@ function Chosen({ people, onRemove }: { people: Recipient[]; onRemove: (at: numb
     <div className="row-buttons chips">
       {people.map((one, at) => (
         <button key={usernameOf(one)} type="button" onClick={() => onRemove(at)}>
-          <span className="sr-only">{t("members.remove")}</span>{" "}
+          <span className="sr-only">{t("picker.remove")}</span>{" "}
           {typeof one !== "string" && <Face account={one} />}{" "}
           <bdi>{typeof one === "string" ? one : personName(one)}</bdi> <Icon name="close" />
         </button>

@@ -28,7 +28,6 @@ export const { english, t } = catalogue({
   "members.block": "Block",
   "members.unblock": "Unblock",
   "members.isUnblocked": "{name} is no longer blocked.",
-  "members.remove": "Remove",
 
   "settings.blocked": "Blocked people",
 

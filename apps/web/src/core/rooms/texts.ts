@@ -94,6 +94,7 @@ export const { english, t } = catalogue({
   "members.cantWrite": "{name} was muted.",
   "members.mute": "Mute for…",
   "members.unmute": "Unmute",
+  "members.remove": "Remove",
   "members.removeQuestion": "Remove {name} from this room?",
   "members.removed": "{name} was removed.",
   "members.ban": "Ban",

@@ -1,5 +1,6 @@
 // The inbox's frame: its filters, and its place beside the conversation.
 import { useIsUpgraded } from "../../../releases/0.2.0.ts";
+import { keyNames } from "../../../text/keys.ts";
 import { useWindowEvent } from "../../../ui/hooks.ts";
 import { isFreeEscape } from "../../../ui/modal.tsx";
 import { EmptyState } from "../../../ui/parts.tsx";
@@ -54,7 +55,7 @@ function NothingOpen() {
   const keys = {
     next: <kbd>J</kbd>,
     previous: <kbd>K</kbd>,
-    open: <kbd>Enter</kbd>,
+    open: <kbd>{keyNames("Enter")}</kbd>,
     reply: <kbd>R</kbd>,
     read: <kbd>E</kbd>,
   };
