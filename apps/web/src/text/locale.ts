@@ -69,6 +69,13 @@ export function formatList(items: readonly string[]): string {
   return items.length < 2 ? items.join() : lists().format(items);
 }
 
+const COMMAS: Readonly<Record<string, string>> = { ar: "، ", ja: "、", zh: "、" };
+
+/** A list without an "and". */
+export function withCommas(items: readonly string[]): string {
+  return items.join(COMMAS[baseOf(locale.language)] ?? ", ");
+}
+
 /** Formats Unix milliseconds in this device's time zone. */
 export function dateFormat(options: Intl.DateTimeFormatOptions): (ms: number) => string {
   const format = perLocale((tag) => new Intl.DateTimeFormat(tag, options));

@@ -6,7 +6,7 @@ import {
   unreadOf as unreadInAll,
 } from "@parley/client/browser";
 import { isolated } from "../text/catalogue.ts";
-import { dateFormat, perLocale } from "../text/locale.ts";
+import { dateFormat, perLocale, withCommas } from "../text/locale.ts";
 import { english, t } from "../text/texts.ts";
 
 export const HOUR_MS = 60 * 60 * 1000;
@@ -120,7 +120,7 @@ export function personName(person: Pick<Account, "username" | "displayName">): s
 
 export function roomName(room: Room, ownAccountId: number): string {
   if (!isDirect(room)) return plainName(room.name);
-  if (room.group) return room.group.others.map(personName).map(isolated).join(", ");
+  if (room.group) return withCommas(room.group.others.map((one) => `${isolated(personName(one))}`));
   return room.peer === undefined ? t("name.unknown") : talkName(room.peer, ownAccountId);
 }
 

@@ -1,5 +1,6 @@
 import type { Message } from "@parley/client/browser";
 import { type PointerEvent, useSyncExternalStore } from "react";
+import { withCommas } from "../../text/locale.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { shownEmoji } from "../../ui/emoji/shown-emoji.tsx";
 import { plainName } from "../../ui/format.ts";
@@ -41,7 +42,7 @@ export function Reactions({ message, onReact, onOpen }: ReactionsProps) {
               type="button"
               aria-pressed={isMine}
               aria-label={`${emoji}, ${count}`}
-              title={names.map(plainName).join(", ") + (names.length < count ? " …" : "")}
+              title={withCommas(names.map(plainName)) + (names.length < count ? " …" : "")}
               onClick={() => onReact(message, emoji, !isMine)}
             >
               {shownEmoji(emoji)} {count}

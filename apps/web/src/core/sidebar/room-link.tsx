@@ -1,7 +1,9 @@
 // There may be thousands of these, so their props are minimal and stable.
+
 import { type Account, addressedIn, type Room } from "@parley/client/browser";
 import type { KeyboardEvent, MouseEvent } from "react";
 import { isolated } from "../../text/catalogue.ts";
+import { withCommas } from "../../text/locale.ts";
 import { useChat, usePresent } from "../../ui/chat-context.ts";
 import { isUnread, mentionsOf, peerOf, personName, roomName, waitingIn } from "../../ui/format.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
@@ -19,7 +21,7 @@ const LastWords = lazyPart(async () => (await import("./last-words.tsx")).LastWo
 /** A longer one would show only its first person. */
 const GROUP_NAME_MAX = 26;
 const firstNames = (people: readonly Account[]) =>
-  people.map((one) => isolated(personName(one).split(" ")[0] ?? "")).join(", ");
+  withCommas(people.map((one) => `${isolated(personName(one).split(" ")[0] ?? "")}`));
 
 export interface RoomLinkProps {
   readonly room: Room;

@@ -8,6 +8,7 @@ import {
   CredentialKind,
   CredentialProof,
 } from "@parley/client/browser";
+import { withCommas } from "../../../text/locale.ts";
 import { inPageLanguage } from "../../../text/server-words.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { personName, plainName, shortMoment } from "../../../ui/format.ts";
@@ -123,7 +124,7 @@ function Origin(origin: CallResult<"listCredentials">) {
     [t("origin.account"), sourceName(origin.source)],
     [t("origin.role"), sourceName(origin.roleSource)],
     [t("origin.inviter"), origin.inviter && personName(origin.inviter)],
-    [t("origin.deactivated"), origin.deactivatedBy.map(sourceName).join(", ")],
+    [t("origin.deactivated"), withCommas(origin.deactivatedBy.map(sourceName))],
   ];
   return (
     <dl className="facts">

@@ -11,7 +11,7 @@ export interface Invitee {
 const ADDRESS = /^[^\s@<>()[\]\\,;:"]+@[^\s@<>()[\]\\,;:"]+\.[^\s@<>()[\]\\,;:".]+$/;
 const USERNAME = /^@?([\p{L}\p{N}][\p{L}\p{N}._-]*)$/u;
 /** Up to a separator that is not within quotation marks. */
-const ENTRY = /(?:"[^"\n]*"|[^,;\n，；])+/g;
+const ENTRY = /(?:"[^"\n]*"|[^,;\n，；、،؛])+/g;
 const USERNAME_LENGTH_MAX = 24;
 
 /** Each once. `bad` has what is neither an address nor a username. */

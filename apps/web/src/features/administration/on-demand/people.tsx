@@ -9,6 +9,7 @@ import {
 } from "@parley/client/browser";
 import { useState } from "react";
 import { Face } from "../../../core/people/avatar.tsx";
+import { withCommas } from "../../../text/locale.ts";
 import { inPageLanguage } from "../../../text/server-words.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { Choice } from "../../../ui/form.tsx";
@@ -171,7 +172,7 @@ async function withEach(people: readonly Listed[], work: (username: string) => P
 }
 
 const names = (people: readonly Listed[]) => (
-  <p className="soft">{people.map(personName).join(", ")}</p>
+  <p className="soft">{withCommas(people.map(personName))}</p>
 );
 
 function addForm(client: ParleyClient, people: readonly Listed[]): Asked {

@@ -1,4 +1,5 @@
 import type { Message, Reader } from "@parley/client/browser";
+import { withCommas } from "../../../text/locale.ts";
 import { t } from "./texts.ts";
 
 const NAMES_MAX = 3;
@@ -31,7 +32,7 @@ export function seenBy(
 export function seenText(names: readonly string[], isDirect: boolean): string {
   if (isDirect) return t("list.seen");
   const others = names.length - NAMES_MAX;
-  const shown = names.slice(0, NAMES_MAX).join(", ");
+  const shown = withCommas(names.slice(0, NAMES_MAX));
   if (others <= 0) return t("list.seenBy", { names: shown });
   return t("list.seenByMore", { names: shown, count: others });
 }

@@ -162,7 +162,7 @@ function Filters({ onAdd }: { readonly onAdd: (filter: string) => void }) {
         {FILTERS.map(([filter, what]) => (
           <li key={filter}>
             <button type="button" className="quiet" onClick={() => onAdd(filter)}>
-              <code>{filter}</code>
+              <code dir="ltr">{filter}</code>
             </button>
             <small>{t(what)}</small>
           </li>
