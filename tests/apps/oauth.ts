@@ -27,7 +27,10 @@ export function oauthTests(scene: Scene): void {
     expect(redirectUri).toBe(HOME);
     const { access_token = "", bot_user_id, scope } = await exchange({ code });
     const web = webWith(access_token);
-    expect((await web.auth.test()).user_id).toBe(bot_user_id);
+    expect(await web.auth.test()).toMatchObject({
+      user_id: bot_user_id,
+      response_metadata: { scopes: scope?.split(",") },
+    });
     expect(scope?.split(",")).toContain("users:read");
     expect(await wordOf(web.conversations.create({ name: "mine" }))).toBe("missing_scope");
     expect(await wordOf(webWith(client.client_secret).auth.test())).toBe("invalid_auth");

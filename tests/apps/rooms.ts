@@ -6,6 +6,27 @@ import { withBot, wordOf } from "./workspace.ts";
 const { BOT_SCOPE_ROOMS: ROOMS, BOT_SCOPE_PINS: PINS } = BotScope;
 
 export function roomTests(scene: Scene): void {
+  test("a topic shows names and emoji, and a reminder for a person is deleted by their id", async () => {
+    const { webThatMay } = await withBot(scene.ann, scene.server.http);
+    const web = await webThatMay(
+      BotScope.BOT_SCOPE_ROOMS,
+      BotScope.BOT_SCOPE_WRITE,
+      BotScope.BOT_SCOPE_PEOPLE,
+    );
+    const bob = (await web.users.info({ user: "bob" })).user?.id ?? "";
+    const channel = (await web.conversations.create({ name: "fire" })).channel?.id ?? "";
+    const changed = await web.conversations.setTopic({ channel, topic: `:fire: Lead: <@${bob}>` });
+    expect(changed.channel?.topic?.value).toBe("🔥 Lead: @bob");
+    const post_at = Math.floor(Date.now() / 1_000) + 3_600;
+    const { scheduled_message_id = "" } = await web.chat.scheduleMessage({
+      channel: bob,
+      post_at,
+      text: "Now",
+    });
+    await web.chat.deleteScheduledMessage({ channel: bob, scheduled_message_id });
+    expect((await web.chat.scheduledMessages.list()).scheduled_messages).toEqual([]);
+  });
+
   test("a bot runs a private room for an incident, which its first person owns", async () => {
     const { ann, bob, server } = scene;
     const { web, webThatMay } = await withBot(ann, server.http);

@@ -51,7 +51,9 @@ export function viewTests(scene: Scene): void {
       await ack();
     });
     const third = { ...modal("three", "Three"), notify_on_close: true, private_metadata: "kept" };
-    app.view("one", ({ ack }) => ack({ response_action: "update", view: modal("two", "Two") }));
+    app.view("one", ({ ack }) =>
+      ack({ response_action: "update", view: JSON.stringify(modal("two", "Two")) as never }),
+    );
     app.view("two", ({ ack }) => ack({ response_action: "push", view: third }));
     app.view("three", ({ ack }) => ack({ response_action: "clear" }));
     app.view({ callback_id: "three", type: "view_closed" }, async ({ ack, view }) => {

@@ -45,10 +45,10 @@ const SHORTCUT_BYTES_MAX = 255;
 const ASSISTANTS = ["assistant_view", "agent_view"];
 const FEATURES = ["bot_user", "slash_commands", "app_home", "shortcuts", ...ASSISTANTS];
 
-/** Those of Slack's scopes whose methods a token with Parley's `scopes` can call. */
-export function slackScopesOf(scopes: readonly BotScope[]): string[] {
-  const allowed = SCOPES.filter(([, needed]) => needed.every((scope) => scopes.includes(scope)));
-  return allowed.flatMap(([names]) => names.split(" "));
+/** Those of Slack's scopes whose methods a token can call, with commas between them. */
+export function slackScopesOf(has: (scope: BotScope) => boolean): string {
+  const allowed = SCOPES.filter(([, needed]) => needed.every(has));
+  return allowed.flatMap(([names]) => names.split(" ")).join();
 }
 
 export interface AppPlan {

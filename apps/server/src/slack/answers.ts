@@ -1,8 +1,9 @@
 // Answers each of Slack's routes, in the way that its clients expect of that route.
 import type { IncomingMessage } from "node:http";
-import type { Caller } from "@parley/chat";
+import { type Caller, hasScope } from "@parley/chat";
 import type { BotGateway } from "@parley/chat/service";
 import { BotTokenKind } from "@parley/protocol";
+import { slackScopesOf } from "@parley/slack/manifest";
 import { type Fields, textOf } from "@parley/slack/values";
 import type { WebSocket } from "ws";
 import { bearerOf, type Exchange } from "../http/exchange.ts";
@@ -74,6 +75,8 @@ async function runMethod(exchange: Exchange, parts: SlackParts): Promise<Fields>
   if (token === "") throw new SlackError(method ? "not_authed" : "unknown_method");
   const kind = token.startsWith("xapp-") ? APP : API;
   const bot = await botWith(token, kind, exchange, parts);
+  const scopes = slackScopesOf((scope) => hasScope(bot.caller.identity, scope));
+  if (kind === API) exchange.response.setHeader("x-oauth-scopes", scopes);
   return await noting(bot, /^[\w.]{1,64}$/.test(name) ? name : "call", async () => {
     if (method === undefined) throw new SlackError("unknown_method");
     if (kind !== (method === OPEN_CONNECTION ? APP : API) && name !== "auth.test") {

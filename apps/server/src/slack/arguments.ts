@@ -66,7 +66,7 @@ function decode(body: Buffer): string {
   }
 }
 
-function withNested(fields: Fields, word: string): Fields {
+export function withNested(fields: Fields, word: string): Fields {
   const nested = NESTED.flatMap((name) => {
     const value = fields[name];
     return typeof value === "string" && value.trim() !== "" ? [[name, parse(value, word)]] : [];

@@ -30,11 +30,15 @@ const IN_DOUBT_MAX = 4_096;
  */
 const inDoubt = new Map<string, { readonly id: string; readonly untilMs: number }>();
 
+export function isPerson(channel: string): boolean {
+  return channel.startsWith("@") || numberOf("UW", channel) !== undefined;
+}
+
 /** The argument `channel` of a post may also be a person, for the direct room with them. */
 export async function roomToPostIn(call: Call, given: unknown): Promise<number> {
   const { bots, caller } = call;
   const channel = textOf(given).trim();
-  if (!channel.startsWith("@") && numberOf("UW", channel) === undefined) {
+  if (!isPerson(channel)) {
     return await ownRoom(call, channel).catch((cause: unknown) => joined(call, channel, cause));
   }
   await bots.becomeCurrent(caller);

@@ -6,7 +6,7 @@ import type { Caller } from "@parley/chat";
 import type { BotGateway } from "@parley/chat/service";
 import { type Fields, isFields, textOf } from "@parley/slack/values";
 import type { WebSocket } from "ws";
-import { objectIn } from "./arguments.ts";
+import { objectIn, withNested } from "./arguments.ts";
 import { method } from "./declare.ts";
 import { idOf } from "./ids.ts";
 import type { Kind } from "./interactions.ts";
@@ -80,7 +80,7 @@ class SocketCarrier implements Carrier {
     try {
       const { envelope_id, payload } = objectIn(data.toString(), "");
       const id = textOf(envelope_id);
-      this.#waiting.get(id)?.(isFields(payload) ? payload : { text: payload });
+      this.#waiting.get(id)?.(isFields(payload) ? withNested(payload, "") : { text: payload });
       this.#waiting.delete(id);
     } catch {
       // It acknowledges nothing, so the envelope is sent again.

@@ -81,6 +81,8 @@ const BOT_COMMANDS: Commands = {
       const names = { name, displayName: displayName || (app?.displayName ?? "") };
       const bot = (await connected.call("createBot", names)).account as Account;
       const equip = async () => {
+        // First, so that an app which is not installed yet gets no event of it.
+        if (roomId !== 0) await addBotTo(connected, bot, roomId);
         const change = app ? { ...app, displayName: undefined } : lines && commandsOf(lines);
         const { signingSecret, verificationToken } = change
           ? await update(connected, bot, change)

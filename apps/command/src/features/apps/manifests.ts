@@ -52,7 +52,7 @@ function linesOf({ change, lacking }: AppPlan): string[] {
       commands.commands.map(({ name }) => `/${name}`),
     ),
     ...listed("The servers call", urls),
-    ...listed("An admin can install it by OAuth at", manifest.redirectUrls),
+    ...listed("Installing it by OAuth returns to", manifest.redirectUrls),
     ...listed("It asks for what Parley lacks", lacking).map((line) => pc.yellow(line)),
   ];
 }

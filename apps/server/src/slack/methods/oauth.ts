@@ -48,7 +48,7 @@ export const EXCHANGE_CODE = method(
     if (redirectUri !== "" && redirectUri !== args.redirect_uri) {
       throw new SlackError("bad_redirect_uri");
     }
-    const secret = randomBytes(32).toString("base64url");
+    const secret = randomBytes(24).toString("hex");
     const made = bots.call(
       "createBotToken",
       { botId, kind: API, secret, scopes, requestId },
@@ -58,7 +58,7 @@ export const EXCHANGE_CODE = method(
     return {
       access_token: `xoxb-${secret}`,
       token_type: "bot",
-      scope: slackScopesOf(scopes).join(),
+      scope: slackScopesOf((scope) => scopes.includes(scope)),
       app_id: idOf("A", botId),
       bot_user_id: idOf("U", botId),
       team: { id: TEAM_ID, name: teamNameOf(call) },

@@ -10,7 +10,7 @@ import {
   type UpdateRoomRequest,
 } from "@parley/protocol";
 import { isAbsent, isTrue, textOf } from "@parley/slack/values";
-import { type Call, channelOf, namedPost, ownRoom, requiredPerson } from "../call.ts";
+import { type Call, channelOf, contentFor, namedPost, ownRoom, requiredPerson } from "../call.ts";
 import { MESSAGE, type Method, method, TEAM, USED } from "../declare.ts";
 import { SlackError, saying } from "../errors.ts";
 import { conversationOf, messageOf, permalinkOf } from "../objects.ts";
@@ -46,9 +46,10 @@ function nameIn({ args }: Call): string {
   return name;
 }
 
-/** A topic is one line here. */
-function topicOf(given: unknown): Partial<UpdateRoomRequest> {
-  const topic = textOf(given).replace(/\s+/g, " ").trim();
+/** A topic is one line of plain text here, with names and emoji in the place of Slack's markup. */
+async function topicOf(call: Call, given: unknown): Promise<Partial<UpdateRoomRequest>> {
+  const { body } = await contentFor(call, { text: textOf(given) }, {});
+  const topic = body.replace(/\s+/g, " ").trim();
   return { topic, clearTopic: topic === "" };
 }
 
@@ -87,13 +88,17 @@ export const ROOM_METHODS: readonly Method[] = [
   ),
 
   method("conversations.setTopic", { channel: USED, topic: USED }, async (call) =>
-    update(call, await managedRoom(call), topicOf(call.args.topic)),
+    update(call, await managedRoom(call), await topicOf(call, call.args.topic)),
   ),
 
   // A room has only a topic, which a purpose must not replace.
   method("conversations.setPurpose", { channel: USED, purpose: USED }, async (call) => {
     const room = await managedRoom(call);
-    return await update(call, room, room.topic === "" ? topicOf(call.args.purpose) : {});
+    return await update(
+      call,
+      room,
+      room.topic === "" ? await topicOf(call, call.args.purpose) : {},
+    );
   }),
 
   method("conversations.archive", { channel: USED }, (call) => setArchived(call, true)),

@@ -9,7 +9,7 @@ import { type Method, method, NO_EFFECT, PAGED, REFUSED, TEAM, USED } from "../d
 import { SlackError, saying } from "../errors.ts";
 import { idOf, numberOf, TEAM_ID } from "../ids.ts";
 import { authorOf, secondsOf } from "../objects.ts";
-import { roomToPostIn, threadOf } from "../posting.ts";
+import { isPerson, roomToPostIn, threadOf } from "../posting.ts";
 import { CONTENT, UNFURLS } from "./chat.ts";
 import { limitOf, pageEnd } from "./paging.ts";
 
@@ -31,7 +31,9 @@ async function waiting(call: Call) {
   await bots.becomeCurrent(caller);
   const posts = await bots.ask(scheduledPosts, {}, caller);
   if (isAbsent(args.channel)) return posts;
-  const roomId = numberOf("CDG", textOf(args.channel)) ?? (await ownRoom(call, args.channel));
+  const channel = textOf(args.channel);
+  const roomOf = isPerson(channel) ? roomToPostIn : ownRoom;
+  const roomId = numberOf("CDG", channel) ?? (await roomOf(call, channel));
   return posts.filter((post) => post.roomId === roomId);
 }
 

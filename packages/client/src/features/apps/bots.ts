@@ -76,7 +76,8 @@ export async function addBotToken(
   bot: Account,
   wanted: Pick<CreateBotTokenRequest, "kind"> & Partial<CreateBotTokenRequest>,
 ): Promise<string> {
-  const secret = newSecret();
+  // Slack's tokens have no underscore, and some tools refuse one that has.
+  const secret = newSecret().replaceAll("_", "-");
   if (wanted.roomId) await addBotTo(caller, bot, wanted.roomId);
   await caller.call("createBotToken", { ...wanted, botId: bot.id, secret });
   if (wanted.kind === BotTokenKind.BOT_TOKEN_KIND_WEBHOOK) return webhookPath(secret);

@@ -30,6 +30,12 @@ const keyOf = (blockId: string, { id, kind }: ViewElement) => JSON.stringify([bl
 const overOf = ({ dispatches, initial }: ViewElement) =>
   dispatches ? JSON.stringify(initial) : "";
 
+/** Whether something is entered into an element that the view still has. */
+export function hasEntries({ content }: AppView, entries = NO_ENTRIES): boolean {
+  const blocks = content?.blocks ?? [];
+  return blocks.some(({ id, elements }) => elements.some((one) => entries.has(keyOf(id, one))));
+}
+
 export function useValues({ content }: AppView) {
   const { roomId } = useRoute();
   const room = useRooms().rooms.find(({ id }) => id === roomId);

@@ -17,7 +17,7 @@ import { Modal } from "../../../../ui/modal.tsx";
 import type { DialogProps } from "../../../../ui/open-dialog.ts";
 import { Alert, Button, PrimaryButton, QuietButton, Status } from "../../../../ui/parts.tsx";
 import { appsOf } from "../state.ts";
-import { Blocks, type Entries, NO_ENTRIES, useValues } from "./blocks.tsx";
+import { Blocks, type Entries, hasEntries, NO_ENTRIES, useValues } from "./blocks.tsx";
 import { t } from "./texts.ts";
 import "./views.css";
 
@@ -117,9 +117,11 @@ export function Modals({ modals }: { readonly modals: readonly AppView[] }) {
   const view = open.at(-1);
   if (view === undefined) return null;
   const close = async (values: ViewValue[]) => {
-    const ids = (view.content?.closesAll ? open : [view]).map(({ id }) => id);
+    const closing = view.content?.closesAll ? open : [view];
+    const ids = closing.map(({ id }) => id);
     const question = { title: t("view.discardQuestion"), action: t("view.discard") };
-    if (ids.some((id) => id in entered) && !(await confirm(question))) return;
+    if (closing.some((one) => hasEntries(one, entered[one.id])) && !(await confirm(question)))
+      return;
     setClosedIds((before) => [...before, ...ids]);
     await client
       .call("useApp", { use: AppUse.APP_USE_CLOSE, viewId: view.id, values })
