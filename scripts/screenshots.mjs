@@ -1,5 +1,5 @@
-// Makes the page's icon and the README's pictures, with a real cluster and Chromium. Run `node
-// scripts/screenshots.mjs`. It writes to docs/images.
+// Makes the page's icon and the pictures of the README and the manual, with a real cluster and
+// Chromium. Run `node scripts/screenshots.mjs` after `npm run build`. It writes to docs/images.
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -19,6 +19,7 @@ import {
   setUpTeam,
   signUp,
 } from "../tests/browser/steps/shell.ts";
+import { takeGuidePictures } from "./screenshots-guide.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const images = join(root, "docs/images");
@@ -106,9 +107,9 @@ async function arrive(name, id, options = {}) {
 }
 
 /** As WebP, which is half the size. The packages carry these pictures. */
-async function shot(page, name) {
+async function shot(page, name, options = {}) {
   await page.locator(".notice-link").waitFor({ state: "detached" });
-  const png = (await page.screenshot()).toString("base64");
+  const png = (await page.screenshot(options)).toString("base64");
   const url = await drawing.evaluate(async (base64) => {
     const picture = Object.assign(new Image(), { src: `data:image/png;base64,${base64}` });
     await picture.decode();
@@ -188,6 +189,7 @@ try {
   await ada.locator(".item", { hasText: "dome's key" }).click();
   await ada.locator(".message.target").waitFor();
   await shot(ada, "inbox");
+  await takeGuidePictures({ ada, ben }, shot);
   for (const page of [ada, ben]) {
     await page.locator(".sidebar").getByRole("link", { name: "observatory" }).click();
   }
