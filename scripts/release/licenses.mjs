@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { ROOT } from "../../apps/parley/bin/bundle.mjs";
 import { readJson } from "./tools.mjs";
 
-/** Development dependencies that end up in the bundles: the font, and the bundlers' helpers. */
-const ALSO_BUNDLED = /\/(?:@fontsource[^/]*\/[^/]+|rolldown|vite)$/;
+/** Development dependencies that end up in the bundles: the font, the search, and helpers. */
+const ALSO_BUNDLED = /\/(?:@fontsource[^/]*\/[^/]+|minisearch|rolldown|vite)$/;
 /** Libraries whose notices are the opening comments of source files. */
 const NOTICES_IN_SOURCE = {
   "@bufbuild/protobuf": ["dist/esm/index.js", "dist/esm/wire/varint.js"],
