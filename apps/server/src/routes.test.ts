@@ -10,6 +10,7 @@ const SAMPLES: Record<string, string> = {
   ":method": "users.list",
   ":id": "F1",
   "v2/*": "v2/Users",
+  "help/*": "help/using/search",
   "*": "admin",
 };
 
@@ -44,6 +45,7 @@ const MATRIX = {
   "POST /sign-on/logout": "404",
   "GET /logo/:version": "404",
   "GET /attachments/:ticket/*": "404",
+  "GET /help/*": "200",
   "GET /*": "200",
 };
 
@@ -67,7 +69,8 @@ test("a person's token opens only the API, as far as their role goes", async () 
     const answers = await Promise.all(
       tokens.map(async (token) => {
         const url =
-          server.http + path.replace(/:\w+|(v2\/)?\*/g, (name) => SAMPLES[name] ?? (token || "x"));
+          server.http +
+          path.replace(/:\w+|(v2\/|help\/)?\*/g, (name) => SAMPLES[name] ?? (token || "x"));
         const headers = {
           "content-type": "application/json",
           ...(token && { authorization: `Bearer ${token}` }),

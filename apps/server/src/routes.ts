@@ -2,6 +2,7 @@
 import { API_ROUTES } from "./api/routes.ts";
 import type { Route } from "./http/route.ts";
 import { attachment } from "./http/routes/attachment.ts";
+import { help } from "./http/routes/help.ts";
 import { importedFile } from "./http/routes/imported-file.ts";
 import { logo } from "./http/routes/logo.ts";
 import { page } from "./http/routes/page.ts";
@@ -26,6 +27,7 @@ export const ROUTES = [
   logo,
   attachment,
   importedFile,
+  help,
   page,
 ] as const;
 

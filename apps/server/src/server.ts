@@ -17,6 +17,7 @@ import { secretsOf } from "./access/given-secrets.ts";
 import { GrpcServer } from "./grpc/grpc-server.ts";
 import { type HttpParts, HttpServer } from "./http/http-server.ts";
 import { MemberOrigins } from "./http/member-origins.ts";
+import { loadManual } from "./http/routes/help.ts";
 import { WebApp } from "./http/web-app.ts";
 import { FrontDoor } from "./https/front-door.ts";
 import { loadJobs } from "./jobs.ts";
@@ -131,6 +132,7 @@ export class ParleyServer {
       metricsFor: config.metricsFor,
       origins: this.#origins,
       webApp: self.isWitness ? undefined : WebApp.load(),
+      manual: loadManual(),
       signOn,
       warnings,
       importFileHost: config.importFileHost,

@@ -56,6 +56,7 @@ async function serve(parts: Partial<HttpParts & RouteParts> = {}): Promise<Runni
     connectionsMax: 100,
     warnings: new RareWarnings({ warn: tell }, systemClock),
     webApp: webApp as unknown as WebApp,
+    manual: new Map(),
     ...parts,
   });
   const port = await freePort();
