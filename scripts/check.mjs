@@ -1,4 +1,4 @@
-// `npm run check`: format, lint, types, imports, sizes, texts and generated code, all at once.
+// `npm run check`: format, lint, types, imports, sizes, texts, links and generated code, at once.
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -18,6 +18,7 @@ const steps = [
   ["circles", process.execPath, [join(root, "scripts/check-circles.mjs")]],
   ["sizes", process.execPath, [join(root, "scripts/check-shape.mjs")]],
   ["texts of the web app", bin("vitest"), ["run", "apps/web/src/text/literals.test.ts"]],
+  ["links", bin("vitest"), ["run", "tests/contract/links.test.ts", "-t", "links work$"]],
   ["generated code", process.execPath, [join(root, "scripts/generate.mjs"), "--check"]],
   ["the reference", process.execPath, [join(root, "scripts/reference/main.ts"), "--check"]],
 ];

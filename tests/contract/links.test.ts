@@ -1,11 +1,14 @@
-// Every relative link and anchor in the Markdown leads somewhere: in a clone, and in the packages.
+// Every relative link and anchor in the Markdown leads somewhere: in a clone, in the packages and
+// at /help. So do the page's links to the manual.
 import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "../..");
 const MANUAL = globSync("docs/{reference/**/*,using/*}.md", { cwd: ROOT });
+const BUILT = join(ROOT, "apps/web/help/dist");
 const NOT_OURS = ["**/node_modules", "**/dist", "**/*.tmp"];
 
 function withoutBlocksOfCode(path: string): string {
@@ -61,6 +64,48 @@ test("the repository's links work", () => {
   expect(brokenLinksIn(ROOT)).toEqual([]);
 });
 
+test("the page's links work", () => {
+  const sources = globSync("apps/web/src/**/*.{ts,tsx}", { cwd: ROOT });
+  const links = sources.flatMap((file) => [
+    ...readFileSync(join(ROOT, file), "utf8").matchAll(/"\/help\/([^"#]*)(?:#([^"]*))?"/g),
+  ]);
+  const broken = links.filter(([, path, anchor]) => {
+    const page = join(ROOT, "docs", `${path}.md`);
+    return !existsSync(page) || (anchor !== undefined && !anchorsIn(page).includes(anchor));
+  });
+  expect(links.length).toBeGreaterThan(0);
+  expect(broken.map(([link]) => link)).toEqual([]);
+});
+
+test("the built manual has GitHub's anchors, no broken link, and no inline code", () => {
+  const pages = new Map(
+    globSync("**/*.html.gz", { cwd: BUILT }).map((file) => [
+      file.replace(".html.gz", ""),
+      String(gunzipSync(readFileSync(join(BUILT, file)))),
+    ]),
+  );
+  for (const file of globSync("**/*.md", { cwd: join(ROOT, "docs") })) {
+    const html = pages.get(file.replace(/\.md$/, "").replace(/^README$/, "index")) ?? "";
+    const anchors = [...html.matchAll(/<h\d id="([^"]*)"/g)].map(([, id]) => id);
+    expect(anchors, file).toEqual(anchorsIn(join(ROOT, "docs", file)));
+  }
+  const leadsSomewhere = (from: string, link: string) => {
+    const [path = "", anchor] = decodeURI(link).split("#");
+    const name = path === "" ? from : path.replace(/^\/help\/?/, "") || "index";
+    const html = pages.get(name);
+    if (html !== undefined) return anchor === undefined || html.includes(` id="${anchor}"`);
+    return path === "/" || [name, `${name}.gz`].some((one) => existsSync(join(BUILT, one)));
+  };
+  const broken = [...pages].flatMap(([name, html]) =>
+    [...html.matchAll(/<(?!a href="\w+:)\w+ [^>]*?\b(?:href|src)="([^"]*)"/g)]
+      .filter(([, link = ""]) => !leadsSomewhere(name, link))
+      .map(([, link]) => `${name} → ${link}`),
+  );
+  expect(broken).toEqual([]);
+  const INLINE = /<style|<script(?! src=)|<[^>]* (?:style|on\w+)=/;
+  expect([...pages].filter(([, html]) => INLINE.test(html)).map(([name]) => name)).toEqual([]);
+});
+
 test("the manual's index lists every page of its guides", () => {
   const index = readFileSync(join(ROOT, "docs/README.md"), "utf8");
   const guides = "{using,administering,operating,command-line}/*.md";
@@ -77,7 +122,11 @@ test("the guide for people who chat has no shell command, and names no release",
 
 // The tarball, the Debian package and the container image hold the command's npm package.
 test.for([
-  ["the command", "copyCommandFiles", ["apps/command/DESIGN.md", ...MANUAL]],
+  [
+    "the command",
+    "copyCommandFiles",
+    ["apps/command/DESIGN.md", "apps/web/help/dist/index.html.gz", ...MANUAL],
+  ],
   ["the SDK", "copySdkPages", ["DESIGN.md", "docs/reference/errors.md"]],
 ] as const)("the package of %s has its pages, with links that work", async ([, copy, pages]) => {
   const folder = temporaryFolder();

@@ -3,6 +3,7 @@
 
 import { ObservableValue, type Reason, type Subject } from "@parley/client/browser";
 import { filledIn } from "./catalogue.ts";
+import { rememberHelp } from "./problem-help.ts";
 import type { Problem } from "./problems.ts";
 import { inPageLanguage } from "./server-words.ts";
 import { t } from "./texts.ts";
@@ -59,7 +60,10 @@ export function problemText(cause: unknown): string {
     { reason, subject, limit, named, retryAfterMs, message },
     ofFeatures,
   );
-  return saying === undefined ? inOwnWords(message) : filledIn(saying.text, saying.values);
+  if (saying === undefined) return inOwnWords(message);
+  const sentence = filledIn(saying.text, saying.values);
+  rememberHelp(sentence, texts?.helpOf(problem));
+  return sentence;
 }
 
 function isProblem(cause: unknown): cause is Problem {

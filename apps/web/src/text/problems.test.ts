@@ -5,6 +5,7 @@ import { parseSearch } from "../../../../packages/chat/src/search/query.ts";
 import * as features from "../features/index.ts";
 import { english as search } from "../features/messages/search/texts.ts";
 import { englishProblems } from "./english-problems.ts";
+import { helpFor } from "./problem-help.ts";
 import { addProblemTexts, loadProblemTexts, problemText } from "./problem-text.ts";
 import { BEYOND_THE_PAGE, PROBLEMS, sayingOf } from "./problems.ts";
 
@@ -105,4 +106,15 @@ test("what is no error of ours is told with what it says", () => {
   expect(problemText(new TypeError("Failed to fetch"))).toMatch(
     /^Something went wrong.*: Failed to fetch$/,
   );
+});
+
+test("only an error that needs an admin leads to the manual, also when it is quoted", () => {
+  const helpOf = (reason: Reason, subject = "") =>
+    helpFor(`Not sent: ${problemText({ reason, subject, message: MESSAGE })}`);
+  expect(helpOf("DISK_FULL")).toBe("/help/operating/repair");
+  expect(helpOf("LIMIT_REACHED", "all_files")).toBe("/help/operating/files");
+  expect(helpOf("LIMIT_REACHED", "reactions")).toBeUndefined();
+  // Its reason has a section, but it shares its sentence with errors that have none.
+  expect(helpOf("MAIL_FAILED")).toBeDefined();
+  expect(helpOf("INVALID_ARGUMENT")).toBeUndefined();
 });

@@ -4,6 +4,7 @@ import { translated } from "./catalogue.ts";
 import { englishProblems } from "./english-problems.ts";
 import { slotsOf } from "./icu.ts";
 import { dateFormat } from "./locale.ts";
+import type { HelpPath } from "./problem-help.ts";
 import type { ProblemTexts } from "./problem-text.ts";
 
 export type ProblemKey = keyof typeof englishProblems;
@@ -168,6 +169,31 @@ export const PROBLEMS: Readonly<
   CANCELLED: "givenUp",
   INTERNAL: "wentWrong",
 };
+
+/** What only an admin or an operator can put right, and where the manual says how. */
+const HELP: Partial<Record<Reason | `${Reason}.${Subject}`, HelpPath>> = {
+  "PERMISSION_DENIED.account": "/help/administering/users#deactivate",
+  "PERMISSION_DENIED.instance": "/help/administering/administration#roles",
+  "PERMISSION_DENIED.guest": "/help/administering/administration#roles",
+  "PERMISSION_DENIED.legal_hold": "/help/administering/retention#legal-holds",
+  "PERMISSION_DENIED.passwords_off": "/help/administering/single-sign-on#turn-passwords-off",
+  "SIGN_ON_FAILED.conflict": "/help/administering/single-sign-on#existing-accounts",
+  "USERNAME_TAKEN.imported_account": "/help/administering/import-from-slack#let-people-in",
+  "LIMIT_REACHED.all_files": "/help/operating/files",
+  SIGN_ON_FAILED: "/help/administering/single-sign-on#messages",
+  SETUP_TOKEN_REQUIRED: "/help/operating/secure#accounts",
+  REGISTRATION_CLOSED: "/help/administering/administration#invite-people",
+  MAIL_FAILED: "/help/administering/email#when-mail-fails",
+  BUCKET_FAILED: "/help/operating/files#while-the-bucket-is-down",
+  NO_QUORUM: "/help/operating/repair",
+  DISK_FULL: "/help/operating/repair",
+  WITNESS_LOG_FULL: "/help/operating/grow#witnesses",
+  INTERNAL: "/help/operating/monitor#logs",
+};
+
+export function helpOf({ reason, subject }: Problem): HelpPath | undefined {
+  return own(HELP, `${reason}.${subject}`) ?? own(HELP, reason);
+}
 
 /** How `ParleyError.fromWire` marks an unknown reason. */
 const UNKNOWN_REASON = /^[A-Z]+(?:_[A-Z]+)*: /;

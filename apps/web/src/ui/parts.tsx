@@ -1,5 +1,6 @@
 import type { ComponentProps, PropsWithChildren, ReactNode } from "react";
 import { t } from "../text/texts.ts";
+import { ProblemHelp } from "./help.tsx";
 import { Icon, type IconName } from "./icon.tsx";
 
 type ButtonProps = ComponentProps<"button"> & {
@@ -30,7 +31,9 @@ export function Alert({ text, as: Tag = "p", onDismiss, children }: AlertProps) 
   if (text === "") return null;
   return (
     <Tag className="problem" role="alert">
-      {text} {children} {onDismiss && <QuietButton label={t("app.ok")} onClick={onDismiss} />}
+      {text}
+      <ProblemHelp text={text} /> {children}{" "}
+      {onDismiss && <QuietButton label={t("app.ok")} onClick={onDismiss} />}
     </Tag>
   );
 }

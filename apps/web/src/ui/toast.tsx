@@ -3,6 +3,7 @@ import { type ReactNode, useEffect, useRef, useState, useSyncExternalStore } fro
 import { Store } from "../chat/store.ts";
 import { sayProblem } from "../text/problem-text.ts";
 import { t } from "../text/texts.ts";
+import { ProblemHelp } from "./help.tsx";
 import { IconButton } from "./icon.tsx";
 import { QuietButton } from "./parts.tsx";
 
@@ -89,6 +90,7 @@ function OneToast({ one }: { readonly one: Shown }) {
       onBlur={() => setHasFocus(false)}
     >
       <div>{one.text}</div>
+      {typeof one.text === "string" && <ProblemHelp text={one.text} />}
       {one.action && (
         <QuietButton label={one.action.label} onClick={() => close(one.action?.run)} />
       )}

@@ -1,6 +1,7 @@
 import type { Message, OutboxItem } from "@parley/client/browser";
 import { useSyncExternalStore } from "react";
 import { useChat, useClient } from "../../ui/chat-context.ts";
+import { ProblemHelp } from "../../ui/help.tsx";
 import { useProblemText } from "../../ui/hooks.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { memo } from "../../ui/in-language.tsx";
@@ -63,6 +64,7 @@ export const UnsentRow = memo(function UnsentRow({ item, isGrouped, acts }: Unse
         </span>
       )}
       <div className="actions">
+        <ProblemHelp text={delay} />
         {failure && <FailedActs item={item} onRewritten={acts.rewritten} />}
         {!failure && !withdrawal && (
           <Button label={t("message.cancel")} onClick={() => client.cancelSend(clientMessageId)} />

@@ -1,4 +1,5 @@
 import { useChat, useHealth } from "../../ui/chat-context.ts";
+import { openHelp } from "../../ui/help.tsx";
 import { useAction } from "../../ui/hooks.ts";
 import { Modal } from "../../ui/modal.tsx";
 import { type DialogProps, useOpenDialog } from "../../ui/open-dialog.ts";
@@ -28,6 +29,7 @@ export function SettingsDialog({ tab, onClose, onSignOut }: SettingsProps) {
     <>
       <section className="signed-in">
         <p>{t("settings.signedIn", { name: (client.account ?? signIn).username })}</p>
+        <Button icon="help" label={t("app.help")} onClick={openHelp} />
         <Button icon="leave" label={t("settings.signOut")} onClick={() => open(SignOut)} />
       </section>
       <section>{settingsOf("profile")}</section>

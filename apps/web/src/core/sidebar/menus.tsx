@@ -4,6 +4,7 @@ import { useEffect } from "react";
 import { useIsUpgraded } from "../../releases/0.2.0.ts";
 import { useChat, useRooms } from "../../ui/chat-context.ts";
 import { isDirect } from "../../ui/format.ts";
+import { openHelp } from "../../ui/help.tsx";
 import type { Run } from "../../ui/hooks.ts";
 import { type MenuItem, MenuPopup } from "../../ui/menu.tsx";
 import { MenuEntry } from "../../ui/menu-entry.tsx";
@@ -35,7 +36,13 @@ export function SidebarMenu({ run, ...popup }: MenuProps) {
     icon: "list",
     onSelect: () => run(() => chat.client.call("updateSidebar", { quietHidden: !quietHidden })),
   };
-  const items = [useIsUpgraded() && quiet, markAll, <NewSectionEntry key="section" />];
+  const help: MenuItem = {
+    label: t("app.help"),
+    icon: "help",
+    startsGroup: true,
+    onSelect: openHelp,
+  };
+  const items = [useIsUpgraded() && quiet, markAll, <NewSectionEntry key="section" />, help];
   return <MenuPopup label={t("sidebar.options")} items={items} {...popup} />;
 }
 

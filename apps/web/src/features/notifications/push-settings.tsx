@@ -1,5 +1,6 @@
 import { useSyncExternalStore } from "react";
 import { Switch } from "../../ui/form.tsx";
+import { HelpLink } from "../../ui/help.tsx";
 import { useStore } from "../../ui/hooks.ts";
 import { Alert } from "../../ui/parts.tsx";
 import { choosePush, notifySettings, pushChoice } from "./notify-choice.ts";
@@ -31,7 +32,13 @@ export function PushSettings() {
           <small>{t(isUnavailable ? "push.unavailable" : "push.hint")}</small>
         </div>
       )}
-      {problem && <Alert text={problem} />}
+      {problem && (
+        <Alert text={problem}>
+          {(state === "failing" || state === "refused") && (
+            <HelpLink to="/help/operating/push#problems" />
+          )}
+        </Alert>
+      )}
     </>
   );
 }

@@ -7,6 +7,7 @@ import type { SavedSignIn } from "../../../chat/local-storage.ts";
 import { brand } from "../../../chat/team.ts";
 import { CopyButton } from "../../../ui/copy-button.tsx";
 import { Field } from "../../../ui/form.tsx";
+import { HelpLink } from "../../../ui/help.tsx";
 import { useAction } from "../../../ui/hooks.ts";
 import type { Closable } from "../../../ui/modal.tsx";
 import { Alert, PrimaryButton, QuietButton } from "../../../ui/parts.tsx";
@@ -63,7 +64,12 @@ export function SecondStep({
       <CodeField autoFocus />
       <Alert text={problem} />
       <PrimaryButton type="submit" label={t("factor.signIn")} disabled={isBusy} />
-      {hasFactor && <p className="hint">{t("factor.lost")}</p>}
+      {hasFactor && (
+        <p className="hint">
+          {t("factor.lost")}{" "}
+          <HelpLink to="/help/administering/two-factor-authentication#if-it-is-lost" />
+        </p>
+      )}
       <QuietButton label={t("app.cancel")} onClick={onClose} />
     </VisitorForm>
   );

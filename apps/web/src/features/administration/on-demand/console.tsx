@@ -3,7 +3,9 @@
 import type { FC } from "react";
 import { useIsUpgraded } from "../../../releases/0.2.0.ts";
 import { useIsSurelyUpgraded } from "../../../releases/0.3.0.ts";
+import type { HelpPath } from "../../../text/problem-help.ts";
 import { useAdministers, useClient, useOwnAccount } from "../../../ui/chat-context.ts";
+import { HelpLink } from "../../../ui/help.tsx";
 import type { Run } from "../../../ui/hooks.ts";
 import { partOnDemand } from "../../../ui/lazy.tsx";
 import { Status } from "../../../ui/parts.tsx";
@@ -25,22 +27,82 @@ const SlackImport = partOnDemand(
   async () => (await import("./slack-import/screen.tsx")).SlackImportScreen,
 );
 
-const screenTexts = (): readonly (readonly [
-  name: string,
-  title: string,
-  View: FC<ScreenProps>,
-])[] => [
-  ["", t("console.overview"), Overview],
-  ["people", t("console.people"), People],
-  ["groups", t("console.groups"), Groups],
-  ["rooms", t("console.rooms"), Rooms],
-  ["emoji", t("console.emoji"), TeamEmoji],
-  ["team", t("options.team"), TeamSettings],
-  ["sign-in", t("options.signIn"), SignInSettings],
-  ["storage", t("options.storage"), Storage],
-  ["integrations", t("options.integrations"), Integrations],
-  ["import", t("console.import"), SlackImport],
-  ["audit-log", t("console.audit"), Audit],
+interface Screen {
+  /** Its address below `/admin`. */
+  readonly name: string;
+  readonly title: string;
+  readonly View: FC<ScreenProps>;
+  /** The section of the manual that explains it. */
+  readonly help: HelpPath;
+}
+
+const allScreens = (): readonly Screen[] => [
+  {
+    name: "",
+    title: t("console.overview"),
+    View: Overview,
+    help: "/help/administering/administration",
+  },
+  {
+    name: "people",
+    title: t("console.people"),
+    View: People,
+    help: "/help/administering/administration#invite-people",
+  },
+  {
+    name: "groups",
+    title: t("console.groups"),
+    View: Groups,
+    help: "/help/administering/administration#user-groups",
+  },
+  {
+    name: "rooms",
+    title: t("console.rooms"),
+    View: Rooms,
+    help: "/help/administering/administration#rooms",
+  },
+  {
+    name: "emoji",
+    title: t("console.emoji"),
+    View: TeamEmoji,
+    help: "/help/using/writing#custom-emoji",
+  },
+  {
+    name: "team",
+    title: t("options.team"),
+    View: TeamSettings,
+    help: "/help/administering/administration#settings",
+  },
+  {
+    name: "sign-in",
+    title: t("options.signIn"),
+    View: SignInSettings,
+    help: "/help/administering/administration#who-can-sign-in",
+  },
+  {
+    name: "storage",
+    title: t("options.storage"),
+    View: Storage,
+    help: "/help/administering/administration#storage",
+  },
+  {
+    name: "integrations",
+    title: t("options.integrations"),
+    View: Integrations,
+    help: "/help/integrations",
+  },
+  {
+    name: "import",
+    title: t("console.import"),
+    View: SlackImport,
+    help: "/help/administering/import-from-slack#in-the-page",
+  },
+  {
+    name: "audit-log",
+    title: t("console.audit"),
+    View: Audit,
+    help: "/help/administering/audit-log",
+  },
 ];
 
 /** Tables are long, so outcomes are toasts. */
@@ -65,19 +127,20 @@ export function Console() {
   const isUpgraded = useIsUpgraded();
   const [isOwner, isNewest] = [useOwnAccount(({ owner }) => owner), useIsSurelyUpgraded()];
   // Servers of 0.2.0 have only the choice of who can sign up.
-  const known = screenTexts().filter(([name]) => isUpgraded || name === "sign-in");
-  const screens = known.filter(([name]) => name !== "import" || (isOwner && isNewest));
+  const known = allScreens().filter(({ name }) => isUpgraded || name === "sign-in");
+  const screens = known.filter(({ name }) => name !== "import" || (isOwner && isNewest));
   const [asked = "", id] = useRoute().screen?.split("/") ?? [];
-  const [open, , View] = screens.find(([name]) => name === asked) ?? screens[0] ?? [];
+  const { name: open, View, help } = screens.find(({ name }) => name === asked) ?? screens[0] ?? {};
   return (
     <section className="view">
       <header>
         <h1>{t("console.title")}</h1>
+        {help && <HelpLink to={help} />}
       </header>
       {isAdmin && View ? (
         <div className="console">
           <div className="screens">
-            {screens.map(([name, title]) => (
+            {screens.map(({ name, title }) => (
               <a
                 key={name}
                 className="switch"

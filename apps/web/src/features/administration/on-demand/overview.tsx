@@ -2,8 +2,10 @@
 
 import { AccountRole, type CallResult, isUnlimitedQuota } from "@parley/client/browser";
 import { useIsSurelyUpgraded } from "../../../releases/0.3.0.ts";
+import type { HelpPath } from "../../../text/problem-help.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { fileSize, shortMoment } from "../../../ui/format.ts";
+import { HelpLink } from "../../../ui/help.tsx";
 import { useLoaded } from "../../../ui/hooks.ts";
 import { Alert } from "../../../ui/parts.tsx";
 import { useRefresh } from "../../../ui/refresh.ts";
@@ -79,12 +81,15 @@ function Figures({ people, guests, deactivated, servers, serversUp: up, backup, 
   );
 }
 
+/** It leads to a screen, or to the manual if it needs an operator. */
+type Step = readonly [label: string, why: string, to: "team" | "people" | HelpPath];
+
 function StepsLeft({ people, servers, backup }: Facts) {
   const { client } = useChat();
   const [team, entrance] = [useTeam(), useEntrance()];
   const request = { role: AccountRole.ACCOUNT_ROLE_ADMIN, pageSize: 2 };
   const { value: admins } = useLoaded(() => client.call("listPeople", request));
-  const steps = [
+  const all: readonly (Step | false | undefined)[] = [
     team?.name === "" && [t("step.name"), t("step.nameWhy"), "team"],
     people < 2 && [t("step.invite"), t("step.inviteWhy"), "people"],
     admins?.people.every(({ account }) => account?.owner) && [
@@ -92,19 +97,32 @@ function StepsLeft({ people, servers, backup }: Facts) {
       t("step.adminWhy"),
       "people",
     ],
-    servers < SERVERS_MIN && [t("step.servers"), t("step.serversWhy")],
-    backup === undefined && [t("step.backups"), t("step.backupsWhy")],
-    entrance?.mail === false && [t("step.mail"), t("step.mailWhy")],
-  ].flatMap((step) => (step ? [step] : []));
+    servers < SERVERS_MIN && [
+      t("step.servers"),
+      t("step.serversWhy"),
+      "/help/operating/grow#from-one-server-to-three",
+    ],
+    backup === undefined && [
+      t("step.backups"),
+      t("step.backupsWhy"),
+      "/help/operating/back-up#on-a-schedule",
+    ],
+    entrance?.mail === false && [
+      t("step.mail"),
+      t("step.mailWhy"),
+      "/help/administering/email#set-it-up",
+    ],
+  ];
+  const steps = all.filter((step) => !!step);
   if (steps.length === 0) return null;
   return (
     <SettingGroup title={t("step.title")}>
-      {steps.map(([label = "", why, screen]) => (
+      {steps.map(([label, why, to]) => (
         <SettingRow key={label} label={label} hint={why}>
-          {screen && (
-            <a {...linkToScreen(screen)}>
-              {t(screen === "team" ? "step.toTeam" : "step.toPeople")}
-            </a>
+          {to === "team" || to === "people" ? (
+            <a {...linkToScreen(to)}>{t(to === "team" ? "step.toTeam" : "step.toPeople")}</a>
+          ) : (
+            <HelpLink to={to} />
           )}
         </SettingRow>
       ))}

@@ -6,6 +6,7 @@ import { useIsSurelyUpgraded } from "../../../releases/0.3.0.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { confirm } from "../../../ui/confirm.tsx";
 import { Choice, Switch } from "../../../ui/form.tsx";
+import { HelpLink } from "../../../ui/help.tsx";
 import { useLoaded } from "../../../ui/hooks.ts";
 import { Button } from "../../../ui/parts.tsx";
 import { SettingGroup, SettingRow } from "../../../ui/setting.tsx";
@@ -97,6 +98,7 @@ function SingleSignOn({ team, run }: ScreenProps & { readonly team: Team }) {
         label={provider || t("options.notSetUp")}
         hint={provider ? t("options.provider", { provider }) : t("options.noProvider")}
       >
+        {!provider && <HelpLink to="/help/administering/single-sign-on#in-ten-minutes" />}
         {provider && mayTest && (
           <Button
             label={t("options.test")}
