@@ -3,12 +3,12 @@
 import "./styles.css";
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
+import { startLanguage } from "./chat/language.ts";
 import { probeKeeping } from "./chat/local-storage.ts";
 import { installFeatures } from "./core/additions.tsx";
 import { refuseOtherDrops } from "./core/composer/drops.ts";
 import { App } from "./core/shell/app.tsx";
 import * as features from "./features/index.ts";
-import { startLanguage } from "./text/language.ts";
 import { loadProblemTexts } from "./text/problem-text.ts";
 import { PageBoundary } from "./ui/boundary.tsx";
 import { InLanguage } from "./ui/in-language.tsx";

@@ -152,7 +152,7 @@ test("no text is read before it is shown, since the language can change", () => 
 });
 
 // The servers choose among these.
-const OF_SERVERS = /^(?:act|server|pushed)\./;
+const OF_SERVERS = /^(?:act|detail|server|pushed)\./;
 
 test.each(catalogues)("every text of %s is said in its folder", (catalogue) => {
   const folder = catalogue === "text/texts.ts" ? "" : `${dirname(catalogue)}/`;

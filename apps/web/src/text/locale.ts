@@ -45,7 +45,7 @@ function localeOf(language: Language, texts: Catalogue) {
 /** It is replaced as a whole, so read it when it is needed, and keep nothing of it. */
 export let locale = localeOf("en", {});
 
-/** See `language.ts`, which also tells the page. */
+/** See `chat/language.ts`, which also tells the page. */
 export function setLocale(language: Language, texts: Catalogue): void {
   locale = localeOf(language, texts);
 }

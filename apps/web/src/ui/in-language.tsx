@@ -1,6 +1,6 @@
 // Draws the page again when its language changes. All that is open or typed stays.
 import { createContext, type FC, memo as plainMemo, type ReactNode, use } from "react";
-import { shownLanguage } from "../text/language.ts";
+import { shownLanguage } from "../chat/language.ts";
 import { useStore } from "./hooks.ts";
 
 const LanguageContext = createContext("en");

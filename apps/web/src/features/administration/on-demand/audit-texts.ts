@@ -73,4 +73,12 @@ export const english = {
   "act.import.members": "{actor} imported the members of {room}",
   "act.import.reassign": "{actor} gave imported history to {account}",
   "act.import.undo": "{actor} undid the imports",
+
+  "detail.sign_in.password": "password",
+  "detail.sign_in.provider": "single sign-on",
+  "detail.password.set.link": "by a link",
+  "detail.account.role.owner": "owner",
+  "detail.account.role.admin": "admin",
+  "detail.account.role.member": "member",
+  "detail.account.role.guest": "guest",
 } as const;

@@ -7,7 +7,6 @@ import {
   auditEntries,
 } from "@parley/client/browser";
 import { filledIn, translated } from "../../../text/catalogue.ts";
-import { locale } from "../../../text/locale.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { plainName, shortMoment } from "../../../ui/format.ts";
 import { Button } from "../../../ui/parts.tsx";
@@ -33,18 +32,12 @@ function sentenceOf({ action, actor, account, room, roomId }: AuditEntry): strin
   });
 }
 
-/** A detail is stored in English. Those of sign-ins and roles are the most frequent. */
+/** A detail is stored in English. The most frequent ones are translated. */
 function detailOf({ action, detail }: AuditEntry): string {
-  const known: Readonly<Record<string, string>> = {
-    "sign_in password": t("proof.password"),
-    "sign_in single sign-on": t("staff.linked"),
-    "password.set by a link": t("proof.link"),
-    "account.role owner": t("role.owner"),
-    "account.role admin": t("role.admin"),
-    "account.role member": t("role.member"),
-    "account.role guest": t("role.guest"),
-  };
-  return (locale.language !== "en" && known[`${action} ${detail}`]) || shown(detail);
+  const isIt = ([key, text]: [string, string]) =>
+    key.startsWith(`detail.${action}.`) && text === detail;
+  const [key] = [...SENTENCES].find(isIt) ?? [];
+  return key === undefined ? shown(detail) : filledIn(translated(key, detail), {});
 }
 
 function eventCell(entry: AuditEntry) {

@@ -1,10 +1,10 @@
 import { LIMITS, ownTimeZone, timeIn } from "@parley/client/browser";
 import { LANGUAGES } from "@parley/languages";
 import { useState } from "react";
+import { browserLanguage, chooseLanguage } from "../../../chat/language.ts";
 import type { LaterAdditions, SettingProps } from "../../../core/feature.ts";
 import { useIsSurelyUpgraded } from "../../../releases/0.2.0.ts";
 import { useIsSurelyUpgraded as useKeepsLanguage } from "../../../releases/0.3.0.ts";
-import { browserLanguage, chooseLanguage } from "../../../text/language.ts";
 import { locale } from "../../../text/locale.ts";
 import { serverNowMs, useChat } from "../../../ui/chat-context.ts";
 import { Choice, Field, Form, Switch } from "../../../ui/form.tsx";

@@ -15,8 +15,7 @@ export function chooseColours(wanted: Colours): void {
   showColours();
 }
 
-/** The styles use light-dark(), so setting the scheme is enough. */
+/** The build rewrites light-dark(), which then follows only a scheme that a style sheet sets. */
 export function showColours(): void {
-  const chosen = coloursChosen();
-  document.documentElement.style.colorScheme = chosen === "device" ? "" : chosen;
+  document.documentElement.dataset.colours = coloursChosen();
 }

@@ -1,4 +1,4 @@
-// The consent screen of OAuth 2.0. It sends nobody to an address that the servers have not accepted.
+// The consent screen of OAuth 2.0. It leads only to an address that the servers have accepted.
 import { useChat } from "../../../../ui/chat-context.ts";
 import { Form } from "../../../../ui/form.tsx";
 import { personName } from "../../../../ui/format.ts";

@@ -1,11 +1,11 @@
 // Chooses the page's language, and fetches its catalogue. English is part of the page.
 import { ObservableValue } from "@parley/client/browser";
 import { bestLanguage, type Catalogue, type Language } from "@parley/languages";
-import { onKeptElsewhere, read, write } from "../chat/local-storage.ts";
-import { keepLoading } from "../chat/network.ts";
-import { languageFile } from "./language-files.ts";
-import { isPseudo, locale, setLocale } from "./locale.ts";
-import { loadServerTexts } from "./server-words.ts";
+import { languageFile } from "../text/language-files.ts";
+import { isPseudo, locale, setLocale } from "../text/locale.ts";
+import { loadServerTexts } from "../text/server-words.ts";
+import { onKeptElsewhere, read, write } from "./local-storage.ts";
+import { keepLoading } from "./network.ts";
 
 /** A copy of the account's choice, for the first screen and for signing in again. */
 const KEY = "parley:language";
