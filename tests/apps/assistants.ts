@@ -109,5 +109,8 @@ export function assistantTests(scene: Scene): void {
     for (const [word, call] of cases) expect(await wordOf(call()), String(call)).toBe(word);
     const { messages } = await web.conversations.replies({ channel, ts: thread_ts });
     expect(messages?.map(({ text }) => text)).toEqual(["Well?", "So far", "…"]);
+    await ann.call("setRoomRules", { roomId, archived: true });
+    const late = web.chat.appendStream({ ...more, ts: messages?.[2]?.ts ?? "" });
+    expect(await wordOf(late)).toBe("is_archived");
   });
 }

@@ -112,7 +112,7 @@ export async function views(
   });
   await inDialog("sign out", async () => {
     await atTheSide("sidebar.account").click();
-    await dialog.locator(".signed-in button").click();
+    await dialog.locator(".signed-in button").last().click();
     await page.locator(".settings").waitFor({ state: "detached" });
   });
   await inDialog("search here", () => inHeader(said("room.searchHere")).click());

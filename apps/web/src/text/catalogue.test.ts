@@ -1,6 +1,7 @@
 import { renderToStaticMarkup } from "react-dom/server";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { catalogue } from "./catalogue.ts";
+import { setLocale } from "./locale.ts";
 
 const { t, rich } = catalogue({
   "panel.title": "About {room}",
@@ -13,6 +14,16 @@ test("slots are filled in, and numbers have the form of their plural", () => {
   expect(t("panel.title", { room: "lobby" })).toBe("About lobby");
   expect(t("room.members", { count: 1 })).toBe("1 member");
   expect(t("room.members", { count: 1200 })).toBe("1,200 members");
+});
+
+test.each([
+  ["Über {room}", "Über lobby"],
+  ["Über {raum}", "About lobby"],
+  ["Über {room", "About lobby"],
+])("the translation %s gives %s", (own, shown) => {
+  setLocale("de", { "panel.title": own });
+  onTestFinished(() => setLocale("en", {}));
+  expect(t("panel.title", { room: "lobby" })).toBe(shown);
 });
 
 test("what is filled in is never read as a pattern", () => {

@@ -1,7 +1,7 @@
 // All wording goes through here. Each folder of the page makes a catalogue of its own texts.
 import { isolatedIn } from "@parley/languages";
 import { createElement, Fragment, type ReactNode } from "react";
-import { piecesOf } from "./icu.ts";
+import { piecesOf, slotsOf } from "./icu.ts";
 import { isPseudo, locale } from "./locale.ts";
 
 /** The argument that begins "room}…" or "count, plural, …}". */
@@ -29,8 +29,16 @@ export function isolated(value: string | number): string | number {
   return typeof value === "string" ? isolatedIn(locale.name, value) : value;
 }
 
-/** The ICU message with this key, in the page's language. */
-export const translated = (key: string, english: string): string => locale.texts[key] ?? english;
+/** The ICU message with this key, in the page's language. A broken translation counts as none. */
+export function translated(key: string, english: string): string {
+  const own = locale.texts[key];
+  if (own === undefined || !own.includes("{")) return own ?? english;
+  try {
+    return [...slotsOf(own)].every((slot) => slotsOf(english).has(slot)) ? own : english;
+  } catch {
+    return english;
+  }
+}
 
 /** Formats numbers and isolates right-to-left values. */
 export function filledIn(

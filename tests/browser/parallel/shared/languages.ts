@@ -1,7 +1,7 @@
 // A colleague who knows no English is invited, signs in and works.
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
-import { newSecret, type ParleyClient } from "@parley/client";
+import { newSecret, type ParleyClient, SINCE_0_4_0 } from "@parley/client";
 import { LANGUAGES, type Language, TAGS } from "@parley/languages";
 import { catalogueOf } from "@parley/languages/read";
 import type { Page } from "playwright-core";
@@ -88,6 +88,7 @@ async function team({ onTestFinished }: TestContext) {
   onTestFinished(() => stage.cluster.destroy());
   const owner = await sdkPerson(stage.cluster, "olga");
   onTestFinished(() => owner.close());
+  await until(() => owner.stateVersion >= SINCE_0_4_0, "the newest state version");
   const [roomId = 0] = await createRooms(owner, ["kyoto"]);
   await owner.call("setRoomRules", { roomId, isDefault: true });
   await owner.send(roomId, "1 + 1?");
@@ -139,7 +140,7 @@ async function journey(language: Language, context: TestContext): Promise<void> 
   await page.getByRole("button", { name: said("passwordLink.join") }).click();
   await nav(page).locator("a.room").click();
   await say(page, "2");
-  await expect
+  await context.expect
     .poll(async () => (await owner.call("history", { roomId })).messages.at(-1)?.body)
     .toBe("2");
   expect(await page.locator("html").getAttribute("dir")).toBe(language === "ar" ? "rtl" : "ltr");
@@ -208,12 +209,15 @@ describe.skipIf(CHROMIUM === undefined)("languages", { timeout: 300_000, concurr
           .flatMap(({ url }) => /language-([\w-]+?-(?:texts|emoji|times))/.exec(url)?.[1] ?? [])
           .sort();
       });
-    await expect.poll(stored).toEqual(["ja-emoji", "ja-texts", "ja-times"]);
+    await context.expect.poll(stored).toEqual(["ja-emoji", "ja-texts", "ja-times"]);
     await composer(page).fill("/remind 明日9時 会議");
     await composer(page).press("Enter");
+    expect(await page.locator(".when [type=datetime-local]").inputValue()).toMatch(/T09:00$/);
     await page.getByRole("dialog").getByRole("button", { name: /9:00/ }).click();
-    await expect.poll(async () => (await owner.call("listLater")).items[0]?.text).toBe("会議");
-    await composer(page).pressSequentially(":ロケット");
+    await context.expect
+      .poll(async () => (await owner.call("listLater")).items[0]?.text)
+      .toBe("会議");
+    await composer(page).pressSequentially(":ろけっと");
     await page.getByRole("option", { name: "rocket" }).first().waitFor();
 
     await owner.call("setOwnEmail", { email: "olga@a.org", password: "a long password" });

@@ -130,6 +130,11 @@ describe.skipIf(CHROMIUM === undefined)("the shell", { timeout: 320_000, concurr
     await hasNoViolations(page);
     await page.keyboard.press("Escape");
     await page.locator(".modal .select:focus").waitFor();
+    const background = () => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
+    const light = await background();
+    await page.getByLabel("Theme").click();
+    await page.getByRole("menuitemradio", { name: "Dark" }).click();
+    await expect.poll(background).not.toBe(light);
     expect([...inga.modals, ...inga.complaints]).toEqual([]);
     await Promise.all([stage.dismiss(inga), hugo.close()]);
   });

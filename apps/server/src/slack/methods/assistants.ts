@@ -5,7 +5,7 @@ import { BotScope } from "@parley/protocol";
 import { cutToBytes } from "@parley/protocol/cards";
 import { CHUNK_TYPES } from "@parley/slack";
 import { type Fields, listOf, textOf } from "@parley/slack/values";
-import { type Call, channelOf, findPost, namedPost, ownRoom } from "../call.ts";
+import { type Call, channelOf, findPost, findRoom, namedPost, ownRoom } from "../call.ts";
 import { type Method, method, NO_EFFECT, USED } from "../declare.ts";
 import { SlackError } from "../errors.ts";
 import { tsOf } from "../ids.ts";
@@ -110,6 +110,7 @@ export const ASSISTANT_METHODS: readonly Method[] = [
   method("chat.appendStream", { ...PIECE, ts: USED }, async (call) => {
     checkScope(call.caller.identity, BotScope.BOT_SCOPE_WRITE);
     const post = await namedPost(call, call.args.ts);
+    if ((await findRoom(call, call.args.channel))?.archived) throw new SlackError("is_archived");
     append(call, post, chunksOf(call));
     return { channel: channelOf(call, post.message.roomId), ts: tsOf(post.message) };
   }),

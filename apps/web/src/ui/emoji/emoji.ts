@@ -112,6 +112,11 @@ function withOwnName<Group extends { key: string; message: string }>(group: Grou
   return { ...group, message: names[group.key] ?? group.message };
 }
 
+/** Japanese is typed in hiragana, and many keywords are in katakana. */
+function withHiragana(word: string): string[] {
+  return [word, word.replace(/[ァ-ヶ]/g, (kana) => String.fromCharCode(kana.charCodeAt(0) - 0x60))];
+}
+
 async function loadTable(): Promise<EmojiTable> {
   const { language } = locale;
   const [own, { default: all }, { default: english }, github, slack] = await Promise.all([
@@ -133,7 +138,7 @@ async function loadTable(): Promise<EmojiTable> {
     // The English words still find it, as its shortcode does.
     const [label = one.label, ...keywords] = own?.words[one.hexcode] ?? [];
     const ownWords = own ? [label, ...keywords, one.label].map((word) => word.toLowerCase()) : [];
-    const tags = [...ownWords, ...(one.tags ?? [])];
+    const tags = [...new Set(ownWords.flatMap(withHiragana)), ...(one.tags ?? [])];
     const emoji = asTyped(written);
     const tones: Partial<Record<SkinTone, string>> = {};
     for (const skin of skins ?? []) {

@@ -48,7 +48,9 @@ function StatusRow({ ephemeral, room }: { readonly ephemeral: Ephemeral; readonl
   }, [id, isAlone, isFree, roomId, threadRootSeq]);
   return (
     <a className="bot-status" {...linkTo(roomId, 0, threadRootSeq)}>
-      <bdi>{account ? personName(account) : bot}</bdi> <bdi>{body}</bdi>
+      <bdi>
+        <bdi>{account ? personName(account) : bot}</bdi> {body}
+      </bdi>
     </a>
   );
 }

@@ -43,7 +43,8 @@ export function WhenDialog(props: WhenDialogProps) {
   const { title, action, dueAtMs = 0, readings = [], onPick, onClose, children } = props;
   const chat = useChat();
   const nowMs = serverNowMs(chat);
-  const [typed, setTyped] = useState(() => localStamp(dueAtMs > nowMs ? dueAtMs : nowMs + HOUR_MS));
+  const firstMs = readings[0] ?? (dueAtMs > nowMs ? dueAtMs : nowMs + HOUR_MS);
+  const [typed, setTyped] = useState(() => localStamp(firstMs));
   const [flaw, setFlaw] = useState("");
   const { run, isBusy, problem } = useAction();
   const pick = (text: string) => {

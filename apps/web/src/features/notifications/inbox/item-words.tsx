@@ -51,7 +51,9 @@ export function RootLine({ root }: { readonly root: Message | undefined }) {
   if (isBlocked) return <i className="root">{t("activity.rootBlocked")}</i>;
   return (
     <span className="root">
-      <Words message={root} />
+      <bdi>
+        <Words message={root} />
+      </bdi>
     </span>
   );
 }
@@ -68,8 +70,10 @@ export function ItemLines({ item, room }: { item: ActivityItem; room: Room }) {
         <Fragment key={message.id}>
           {skipped > 0 && <small className="gap">{t("inbox.gap", { count: skipped })}</small>}
           <p>
-            {isNamed && <Name id={message.authorId} username={message.author} />}{" "}
-            <Words message={message} />
+            <bdi>
+              {isNamed && <Name id={message.authorId} username={message.author} />}{" "}
+              <Words message={message} />
+            </bdi>
           </p>
         </Fragment>
       );
@@ -78,7 +82,12 @@ export function ItemLines({ item, room }: { item: ActivityItem; room: Room }) {
   const who = <Name id={item.actorId} username={item.actor} />;
   const [own] = messages;
   if (own === undefined) return <p>{rich("activity.added", { who })}</p>;
-  const values = { who, emoji: <Emoji message={own} />, words: <Words message={own} /> };
+  const words = (
+    <bdi>
+      <Words message={own} />
+    </bdi>
+  );
+  const values = { who, emoji: <Emoji message={own} />, words };
   return (
     <p>
       {count > 0
@@ -93,19 +102,13 @@ function Words({ message }: { readonly message: Message }) {
   const mention = `@${isolated(useName(accountId, signIn.username))}`;
   const line = lineFor(useMentioned(message), message);
   const at = message.mentions.includes(accountId) ? line.indexOf(mention) : -1;
-  if (at < 0) {
-    return (
-      <bdi>
-        <Summary message={message} />
-      </bdi>
-    );
-  }
+  if (at < 0) return <Summary message={message} />;
   return (
-    <bdi>
+    <>
       {line.slice(0, at)}
       <mark>{mention}</mark>
       {line.slice(at + mention.length)}
-    </bdi>
+    </>
   );
 }
 

@@ -1,4 +1,4 @@
-import { read, write } from "../../../chat/local-storage.ts";
+import { onKeptElsewhere, read, write } from "../../../chat/local-storage.ts";
 
 export const COLOURS = ["device", "light", "dark"] as const;
 export type Colours = (typeof COLOURS)[number];
@@ -15,7 +15,13 @@ export function chooseColours(wanted: Colours): void {
   showColours();
 }
 
+/** Shows the choice, also when another tab changes it. */
+export function followColours(): void {
+  showColours();
+  onKeptElsewhere(KEY, showColours);
+}
+
 /** The build rewrites light-dark(), which then follows only a scheme that a style sheet sets. */
-export function showColours(): void {
+function showColours(): void {
   document.documentElement.dataset.colours = coloursChosen();
 }

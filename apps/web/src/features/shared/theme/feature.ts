@@ -1,8 +1,8 @@
 // Light or dark, for this browser.
 import type { Feature } from "../../../core/feature.ts";
-import { showColours } from "./colours.ts";
+import { followColours } from "./colours.ts";
 
 export const theme: Feature = {
-  onLoad: showColours,
+  onLoad: followColours,
   later: () => import("./later.tsx"),
 };

@@ -71,6 +71,8 @@ export function ManifestForm({ account, run }: { readonly account?: Account; rea
   const [text, setText] = useState("");
   const [secrets, setSecrets] = useState<Secrets>([]);
   const { plan, problem = "" } = useMemo(() => planIn(text), [text]);
+  // An app with OAuth is installed before its bot joins a room.
+  const created = plan?.change.manifest.redirectUrls[0] ? undefined : t("bot.created");
   const submit: Submit = (value) =>
     plan &&
     run(
@@ -80,7 +82,7 @@ export function ManifestForm({ account, run }: { readonly account?: Account; rea
         );
         setText("");
       },
-      account ? t("manifest.applied") : t("bot.created"),
+      account ? t("manifest.applied") : created,
     );
   return (
     <Form onSubmit={submit}>

@@ -48,7 +48,7 @@ export const { english, t } = catalogue({
   "install.goesTo": "It gets a token, and you return to {host}.",
   "install.allow": "Allow",
   "install.badLink": "The link names no app of this team. Check the app's client ID.",
-  "manifest.redirects": "An admin can install it by OAuth at {list}",
+  "manifest.redirects": "Installing it by OAuth leads back to {list}",
   "bot.webhook": "Webhook",
   "bot.newToken": "New token",
   "bot.createToken": "Create token",
