@@ -185,7 +185,10 @@ describe("a chat under one name", { tags: "slow", timeout: 1_200_000, concurrent
     await team.survives("killed", [2]);
 
     await net.closeAuthority();
-    await shows(3, /valid until.*Check that the leader can reach https/s);
+    // An order that is under way asks for its result for another 80 s.
+    await expect
+      .poll(() => team.status(3), { timeout: 120_000 })
+      .toMatch(/valid until.*Check that the leader can reach https/s);
     await Promise.all(team.data.map((n) => net.server(n).kill()));
     expect(await net.server(4).restart()).toContain("Nobody can write");
     expect(await team.serial(4)).toBeDefined();

@@ -54,7 +54,8 @@ test("runs, but never when a source has changed since", ({ onTestFinished }) => 
 test("`parley dev` builds a missing page", { tags: "slow" }, async ({ onTestFinished }) => {
   const cwd = fs.mkdtempSync(join(tmpdir(), "parley-page-"));
   onTestFinished(() => fs.rmSync(cwd, { recursive: true, force: true }));
-  copySourcesTo(cwd, "apps/web", "package-lock.json", "tsconfig.json");
+  const manual = ["docs", "CHANGELOG.md", "config", "deploy"];
+  copySourcesTo(cwd, "apps/web", "package-lock.json", "tsconfig.json", ...manual);
   const port = await freePort();
   const args = ["apps/parley/bin/parley.mjs", "dev", "--nodes=1", `--base-port=${port - 1}`];
   const dev = new ServerProcess();
