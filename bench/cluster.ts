@@ -105,8 +105,8 @@ export class Cluster {
     );
   }
 
-  kill(id: number): Promise<void> {
-    return this.#servers.kill(inTurn(this.#nodes, id - 1));
+  kill(id: number, signal?: NodeJS.Signals): Promise<void> {
+    return this.#servers.kill(inTurn(this.#nodes, id - 1), signal);
   }
 
   /** Kills the nodes, and copies their data and certificates. */

@@ -65,9 +65,9 @@ export class Servers implements AsyncDisposable {
   }
 
   /** `kill -9`; resolves when the process is gone. */
-  async kill(child: ChildProcess): Promise<void> {
+  async kill(child: ChildProcess, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
     if (!this.#running.has(child)) return;
-    child.kill("SIGKILL");
+    child.kill(signal);
     await once(child, "close");
   }
 

@@ -16,6 +16,9 @@ const CACHE = join(ROOT, ".crowd.tmp");
 /** After a day, the nodes would begin a round by clearing away what has expired. */
 const CACHE_MS_MAX = 12 * 3_600_000;
 const COMPANY_FILE = "company.json";
+const SETTLED_MS = 3_000;
+
+type Dials = { lastMs: number };
 
 /** Every round begins with a copy of the same data. */
 export async function onParley(name: string, program: string, people: number): Promise<Side> {
@@ -28,16 +31,17 @@ export async function onParley(name: string, program: string, people: number): P
     for (const id of cluster.ids) await cluster.ready(id);
     const origins = cluster.ids.map((id) => `https://${cluster.http(id)}`);
     const sockets = socketsTrusting(cluster.ca);
-    const clients = new Set<ParleyClient>();
+    const clients = new Map<ParleyClient, Arrival>();
+    const dials = { lastMs: 0 };
     const arrive = async (arrival: Arrival): Promise<Person> => {
       const { employee, isHidden, peerIds, onFrame, onMessage } = arrival;
       const tab = await Tab.arrive({
         ...{ code, employee, origins, isHidden, peerIds },
-        transport: counting(code.webSocketTransport(sockets), onFrame),
+        transport: counting(code.webSocketTransport(sockets), onFrame, dials),
         onMessage: ({ body }) => onMessage(body),
       });
       const { client } = tab;
-      clients.add(client);
+      clients.set(client, arrival);
       return {
         open: (roomId) => tab.open(roomId),
         typing: (roomId) => client.typing(roomId),
@@ -49,7 +53,7 @@ export async function onParley(name: string, program: string, people: number): P
         },
       };
     };
-    return { company, arrive, faults: faultsOf(servers, cluster, clients) };
+    return { company, arrive, faults: faultsOf(servers, cluster, clients, dials) };
   };
   return { name, start };
 }
@@ -77,20 +81,42 @@ async function founded(program: string, people: number): Promise<string> {
   return dir;
 }
 
-function faultsOf(servers: Servers, cluster: Cluster, clients: ReadonlySet<ParleyClient>): Faults {
+function faultsOf(
+  servers: Servers,
+  cluster: Cluster,
+  clients: ReadonlyMap<ParleyClient, Arrival>,
+  dials: Dials,
+): Faults {
   let killedId = 0;
-  const untilAll = (isServed: (client: ParleyClient) => boolean): Promise<void> => {
-    const all = [...clients];
+  const until = (all: readonly ParleyClient[], isServed: (client: ParleyClient) => boolean) => {
     const isOnline = (client: ParleyClient): boolean => client.state.phase === "online";
     return servers.until("all to be served", () =>
       all.every((client) => isOnline(client) && isServed(client)),
     );
   };
+  const untilAll = (isServed: (client: ParleyClient) => boolean) =>
+    until([...clients.keys()], isServed);
   return {
-    killLeader: () => {
-      killedId = [...clients].find(({ state }) => state.leaderId > 0)?.state.leaderId ?? 0;
+    settle: () => {
+      dials.lastMs = performance.now();
+      return servers.until("the last dial", () => performance.now() - dials.lastMs > SETTLED_MS);
+    },
+    killLeader: async (onInUse) => {
+      killedId = [...clients.keys()].find(({ state }) => state.leaderId > 0)?.state.leaderId ?? 0;
       void cluster.kill(killedId);
-      return untilAll(({ state }) => state.nodeId !== killedId);
+      const hasMoved = ({ state }: ParleyClient) =>
+        state.nodeId !== killedId && state.hasQuorum && state.leaderId !== killedId;
+      const inUse = [...clients].flatMap(([client, { isHidden }]) => (isHidden ? [] : client));
+      await until(inUse, hasMoved).then(onInUse);
+      await untilAll(hasMoved);
+    },
+    restartEach: async () => {
+      for (const id of cluster.ids) {
+        await cluster.kill(id, "SIGTERM");
+        cluster.start(id);
+        await cluster.ready(id);
+      }
+      await untilAll(({ state }) => state.hasQuorum);
     },
     heal: () => {
       cluster.start(killedId);
@@ -99,7 +125,7 @@ function faultsOf(servers: Servers, cluster: Cluster, clients: ReadonlySet<Parle
     restartAll: async () => {
       // A tab that has not noticed yet still calls itself online.
       const dropped = new Set<ParleyClient>();
-      for (const client of clients) {
+      for (const client of clients.keys()) {
         client.onState(({ phase }) => void (phase === "online" || dropped.add(client)));
       }
       await Promise.all(cluster.ids.map((id) => cluster.kill(id)));
@@ -109,8 +135,9 @@ function faultsOf(servers: Servers, cluster: Cluster, clients: ReadonlySet<Parle
   };
 }
 
-function counting(transport: Transport, count: () => void): Transport {
+function counting(transport: Transport, count: () => void, dials: Dials): Transport {
   const dial: Transport["dial"] = (address, events) => {
+    dials.lastMs = performance.now();
     const onFrame = (frame: Uint8Array): void => {
       count();
       events.onFrame(frame);

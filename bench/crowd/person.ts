@@ -19,7 +19,12 @@ export interface Venue {
 
 /** Each resolves when everybody is served again, and rejects after two minutes. */
 export interface Faults {
-  killLeader(): Promise<void>;
+  /** Resolves when the nodes' connections no longer grow, as they do while tabs add standbys. */
+  settle(): Promise<void>;
+  /** `onInUse` is called when the tabs in use are served. */
+  killLeader(onInUse: () => void): Promise<void>;
+  /** Stops and starts each node in turn, as an upgrade does. */
+  restartEach(): Promise<void>;
   /** Starts the killed node. */
   heal(): Promise<void>;
   restartAll(): Promise<void>;

@@ -16,8 +16,8 @@ const AFTER_FAULT_MS = 11_000;
 /** What has not come by then is missing. */
 const DELIVERY_MS_MAX = 30_000;
 const POLL_MS = 20;
-/** In a failover, a tab may try another node before it drops its connection. */
-const FILES_A_PERSON = 1.5;
+/** A tab may have a standby, or try another node before it drops its connection. */
+const FILES_A_PERSON = 2;
 const FILES_SPARE = 256;
 
 /** A round that ends early lacks the later ones. A wait that reached its bound is infinite. */
@@ -36,16 +36,24 @@ export type Figure =
   | "p99Ms"
   | "missing"
   | "errors"
+  | "inUseS"
   | "failoverErrors"
+  | "rollingP99Ms"
+  | "rollingErrors"
   | "restartErrors"
   | "unfinished";
-type Wait = "arrivalS" | "failoverS" | "restartS";
+type Wait = "arrivalS" | "failoverS" | "rollingS" | "restartS";
 type Size = Pick<Options, "people" | "windowMs">;
 
 /** The longest that a round waits for each, in seconds. */
 export function boundsOf(people: number): Figures & Record<Wait, number> {
   const faultS = WAIT_MS_MAX / 1_000;
-  return { arrivalS: Math.max(400, Math.ceil(people / 10)), failoverS: faultS, restartS: faultS };
+  return {
+    arrivalS: Math.max(400, Math.ceil(people / 10)),
+    failoverS: faultS,
+    rollingS: faultS,
+    restartS: faultS,
+  };
 }
 
 /** Throws only if the servers don't start. They run for this round alone. */
@@ -94,14 +102,25 @@ class Round {
       this.#noteErrors("errors", counts);
     }
     if (faults === undefined) return;
-    await this.#suffer("failoverS", "failoverErrors", async () => {}, faults.killLeader);
-    await this.#suffer("restartS", "restartErrors", () => this.#heal(faults), faults.restartAll);
+    await this.#suffer("failoverS", "failoverErrors", () => {
+      const beganMs = performance.now();
+      return faults.killLeader(() => {
+        this.figures.inUseS = (performance.now() - beganMs) / 1_000;
+      });
+    });
+    await this.#heal(faults);
+    await this.#suffer("restartS", "restartErrors", faults.restartAll);
+    await faults.settle();
+    const { screenMs } = await this.#suffer("rollingS", "rollingErrors", faults.restartEach);
+    this.figures.rollingP99Ms = latencyOf(screenMs).p99Ms;
   }
 
   async #arrive(venue: Venue): Promise<void> {
     const arrivalCpu = watchCpu(this.#servers.pids);
-    const seconds = await this.#time("arrivalS", this.#crowd.arrive(venue));
-    this.figures.arrivalCpuS = (total(arrivalCpu(), "all") * seconds) / 1e6;
+    const beganMs = performance.now();
+    await this.#time("arrivalS", this.#crowd.arrive(venue));
+    await venue.faults?.settle();
+    this.figures.arrivalCpuS = (total(arrivalCpu(), "all") * (performance.now() - beganMs)) / 1e9;
   }
 
   /** After work, because servers are still compiling and collecting after the arrival. */
@@ -149,17 +168,12 @@ class Round {
     this.figures.emptyThreadPercent = busiestThreadPercent(usage());
   }
 
-  async #suffer(
-    wait: Wait,
-    errors: Figure,
-    prepare: () => Promise<void>,
-    fault: () => Promise<void>,
-  ): Promise<void> {
+  async #suffer(wait: Wait, errors: Figure, fault: () => Promise<void>): Promise<Counts> {
     const counts = this.#crowd.count();
     try {
-      await prepare();
       const seconds = await this.#time(wait, fault());
       await sleep(Math.max(this.#size.windowMs, AFTER_FAULT_MS - 1_000 * seconds));
+      return counts;
     } finally {
       this.#noteErrors(errors, [counts]);
     }

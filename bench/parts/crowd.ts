@@ -10,7 +10,13 @@ import type { Report } from "./part.ts";
 
 /** A median would hide a round that went wrong. */
 const SUMMED: readonly Figure[] = ["missing", "unfinished"];
-const COUNTED: readonly Figure[] = [...SUMMED, "errors", "failoverErrors", "restartErrors"];
+const COUNTED: readonly Figure[] = [
+  ...SUMMED,
+  "errors",
+  "failoverErrors",
+  "restartErrors",
+  "rollingErrors",
+];
 
 export async function crowd(options: Options): Promise<Report> {
   const { program, against, people, peers, rounds } = options;

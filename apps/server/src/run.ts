@@ -31,7 +31,10 @@ export async function runServer(flags: ServerFlags, more: Partial<ServerOptions>
   const onFatal = (error: unknown) => watch.onFatal(withAdvice(error, flags, config, self));
   let server: ParleyServer | undefined;
   watch.stopOnSignals({
-    beforeStop: () => pod?.beforeStop(server?.replica),
+    async beforeStop() {
+      await pod?.beforeStop(server?.replica);
+      await server?.drain();
+    },
     stop: async (graceMs) => await server?.stop(graceMs),
   });
   // A server that has diverged keeps its ports open, to say why. Once `parley rejoin` has set its

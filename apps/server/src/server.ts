@@ -63,6 +63,7 @@ export class ParleyServer {
   readonly #tls: NodeTls | undefined;
   readonly #setupToken: SetupToken | undefined;
   readonly #metrics: Metrics;
+  readonly #connectionsMax: number;
   readonly #origins: MemberOrigins;
   readonly #smtp: Smtp | undefined;
   readonly #door: FrontDoor | undefined;
@@ -111,10 +112,11 @@ export class ParleyServer {
 
     const security = config.insecure ? undefined : { tls, logger };
     const peers = new PeerNetwork(security, config.peerTransport);
+    this.#connectionsMax = connectionsPerPort(config.connectionsMax, logger);
     const forBothPorts = {
       tls,
       proxies: config.proxies,
-      connectionsMax: connectionsPerPort(config.connectionsMax, logger),
+      connectionsMax: this.#connectionsMax,
       services: () => this.#readiness.services,
     };
     this.#grpc = new GrpcServer({
@@ -179,6 +181,13 @@ export class ParleyServer {
     }
     announceSetup(this.#node, this.#setupToken, this.#options);
     logger.info({ event: "serving", witness: self.isWitness }, "serving");
+  }
+
+  /** Sends a crowd to the other nodes, and meanwhile serves those who are still here. */
+  async drain(): Promise<void> {
+    this.#readiness.isDraining = true;
+    this.#updateHealth();
+    await this.#node.drain();
   }
 
   /** Hands leadership over, drains, flushes and closes, in at most a little more than `graceMs`. */
@@ -262,7 +271,7 @@ export class ParleyServer {
         isFirstStart,
         isWitness: self.isWitness,
         priority: self.priority,
-        tuning: config.tuning,
+        tuning: { ...config.tuning, standbySessionsBelow: this.#connectionsMax / 2 },
         settings: { ...sharedSettings(config, self), ...this.#options.upkeep?.comparedSettings },
         takesSettings: config.join.length > 0 && !config.hasClusterSettings,
         // The node reads these two when it begins to serve: by then it knows where it listens.

@@ -17,6 +17,9 @@ export const TIMING = {
   takeoverMsMax: 30_000,
   crowdPatienceMsMax: 3_000,
   crowdDialPatienceMsMax: 8_000,
+  /** A tab that is hidden for so long gives its standby link up. */
+  standbyKeptMs: 600_000,
+  standbyDoublingsMax: 5,
   /** A request unanswered for this long makes the client dial a second node. */
   unansweredMs: 700,
   /** A timer that is this late shows that the client itself was stalled. */

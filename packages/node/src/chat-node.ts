@@ -108,6 +108,11 @@ export class ChatNode {
     this.#runner = new JobRunner(this.replica?.view().trial ? trialJobs(created) : created, host);
   }
 
+  /** Before a planned stop, it sends a crowd to the other nodes. That takes up to ten seconds. */
+  async drain(): Promise<void> {
+    await this.#serving?.services.chat.drain();
+  }
+
   async stop(options: { readonly graceMs: number }): Promise<void> {
     await Promise.all([this.#stopJobs(options.graceMs), this.#node.stop(options)]);
   }

@@ -149,6 +149,8 @@ export const COVERAGE = [
   "signs-of-life",
   "signs-of-life-to-hidden-tabs",
   "turns-taken",
+  "standbys-used",
+  "sessions-drained",
   "receipts-compared",
   "typing-shown",
   "typing-of-strangers",

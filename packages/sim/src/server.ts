@@ -410,8 +410,10 @@ export class Server {
       process.kill();
       this.#world.events.onDied(this.id);
     };
-    node.stop({ graceMs }).then(end, end);
-    this.#world.scheduler.after((graceMs + 2_000) * 1000, end);
+    void node.drain().then(() => {
+      node.stop({ graceMs }).then(end, end);
+      this.#world.scheduler.after((graceMs + 2_000) * 1000, end);
+    });
   }
 
   /** SIGSTOP, or the machine sleeps, its monotonic clock too. */

@@ -254,6 +254,14 @@ export class ChatService {
     };
   }
 
+  /** Before a planned stop: see `SessionRegistry.drain`. A lone node has nowhere to send anybody. */
+  async drain(): Promise<void> {
+    const { replica, nodeId } = this.#parts;
+    const { nodes, members } = replica.view();
+    const isHeard = (id: number) => members.some((one) => one.nodeId === id && one.heard);
+    if (nodes.some(({ id }) => id !== nodeId && isHeard(id))) await this.#registry.drain();
+  }
+
   /**
    * Sends everybody away: sessions as soon as they have their answers, all of them after `graceMs`.
    * Resolves when nobody is left.

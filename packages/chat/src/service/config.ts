@@ -14,6 +14,8 @@ export const DEFAULT_TUNING = {
   loginFailuresMax: 10,
   loginPauseMs: 30_000,
   sessionsMax: 20_000,
+  /** With so many sessions a node takes no further standby. They must never keep people out. */
+  standbySessionsBelow: 10_000,
   /** So many sessions may all move to other nodes at once, */
   sessionsMovingAtOnce: 100,
   /** and each further one is given at least so long. Most of its cost is the TLS handshake. */

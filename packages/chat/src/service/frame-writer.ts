@@ -161,11 +161,16 @@ export class FrameWriter {
   }
 
   /** The last frame, then the end. What was gathered is dropped when the reader does not read. */
-  goAway(reason: Reason, cursor: number, retryAfterMs: number): void {
+  goAway(reason: Reason, cursor: number, retryAfterMs: number, isTurn = false): void {
     const slow = this.tooSlow;
     if (slow) this.clear();
     else this.flush(cursor);
-    const goAway = { reason, cursor: slow ? this.#sentCursor : cursor, retryAfterMs };
+    const goAway = {
+      reason,
+      cursor: slow ? this.#sentCursor : cursor,
+      retryAfterMs,
+      isTurn: isTurn || undefined,
+    };
     this.#sink.send(lengthDelimitedField(ServerFrameFields.goAway, GoAway.encode(goAway).finish()));
     this.#sink.end();
   }

@@ -242,7 +242,12 @@ test.each([
     flushScheduler.flush();
   }
   // So one session counts as waiting.
-  const tuning = { sessionsMax: 1, sessionsMovingAtOnce: -1, takeoverMsPerSession: 5 };
+  const tuning = {
+    standbySessionsBelow: 0,
+    sessionsMax: 1,
+    sessionsMovingAtOnce: -1,
+    takeoverMsPerSession: 5,
+  };
   const registry = new SessionRegistry(clock, flushScheduler, tuning, () => ({ nodes: [] }));
   expect(registry.takeoverMs).toBe(row.eachMs);
 });

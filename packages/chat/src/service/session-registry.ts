@@ -19,13 +19,22 @@ const FRAMES_PER_TAKEOVER = 100;
 /** For each session. A process that was suspended in a write has measured far more. */
 const TAKEOVER_MS_MAX = 20;
 
-type Tuning = Pick<NodeTuning, "sessionsMax" | "sessionsMovingAtOnce" | "takeoverMsPerSession">;
+/** A node that stops sends its crowd away within this time, in steps of the other. */
+const DRAIN_MS_MAX = 10_000;
+const DRAIN_STEP_MS = 20;
+
+type Tuning = Pick<
+  NodeTuning,
+  "sessionsMax" | "standbySessionsBelow" | "sessionsMovingAtOnce" | "takeoverMsPerSession"
+>;
 
 export class SessionRegistry {
   readonly #clock: Clock;
   readonly #flushScheduler: FlushScheduler;
   readonly #tuning: Tuning;
   readonly #sessions = new Set<Session>();
+  /** These are not among `#sessions`. */
+  readonly #standbys = new Set<Session>();
   readonly #bySignIn = new SetMap<Session>();
   #sweepTimer: Timer | undefined;
   #cursorTimer: Timer | undefined;
@@ -33,6 +42,7 @@ export class SessionRegistry {
   readonly #positions: PositionsPush;
   readonly #positionsNow: () => Positions;
   #closing = false;
+  #isDraining = false;
   #emptied: (() => void) | undefined;
 
   constructor(
@@ -73,10 +83,25 @@ export class SessionRegistry {
     return waiting > 0 ? Math.ceil(waiting * eachMs) : undefined;
   }
 
+  get isDraining(): boolean {
+    return this.#isDraining;
+  }
+
+  get takesStandby(): boolean {
+    const { standbySessionsBelow, sessionsMax } = this.#tuning;
+    const count = this.#sessions.size + this.#standbys.size;
+    return !this.#isDraining && count < Math.min(standbySessionsBelow, sessionsMax / 2);
+  }
+
+  setStandby(session: Session, isStandby: boolean): void {
+    (isStandby ? this.#sessions : this.#standbys).delete(session);
+    (isStandby ? this.#standbys : this.#sessions).add(session);
+  }
+
   /** Why no further session is taken; undefined = there is room. */
   refusal(): ParleyError | undefined {
     const retryAfterMs = RETRY_AFTER_MS;
-    if (this.#closing) return shuttingDown();
+    if (this.#closing || this.#isDraining) return shuttingDown();
     if (this.#sessions.size >= this.#tuning.sessionsMax) {
       return new ParleyError("OVERLOADED", "the node has too many sessions", { retryAfterMs });
     }
@@ -85,6 +110,10 @@ export class SessionRegistry {
 
   add(session: Session): void {
     this.#sessions.add(session);
+    const [standby] = this.#standbys;
+    const count = this.#sessions.size + this.#standbys.size;
+    if (count > 1.5 * this.#tuning.standbySessionsBelow || count > this.#tuning.sessionsMax)
+      standby?.leave("OVERLOADED");
     this.#sweepTimer ??= this.#clock.after(SWEEP_MS, () => this.#sweep());
   }
 
@@ -96,6 +125,7 @@ export class SessionRegistry {
 
   remove(session: Session): void {
     this.#sessions.delete(session);
+    this.#standbys.delete(session);
     if (this.#sessions.size === 0) this.#emptied?.();
   }
 
@@ -137,9 +167,33 @@ export class SessionRegistry {
     });
   }
 
+  /**
+   * Sends a crowd away no faster than the other nodes can take it, and serves the rest meanwhile.
+   * So each client is without a node only for its own handshake.
+   */
+  async drain(): Promise<void> {
+    const spanMs = Math.min(this.takeoverMs ?? 0, DRAIN_MS_MAX);
+    if (spanMs === 0) return;
+    this.#isDraining = true;
+    this.#endStandbys();
+    const waiting = [...this.#sessions];
+    const [count, endMs] = [waiting.length, this.#clock.monotonicMs() + spanMs];
+    while (waiting.length > 0) {
+      await new Promise<void>((resolve) => this.#clock.after(DRAIN_STEP_MS, resolve));
+      const left = Math.max(0, Math.floor((count * (endMs - this.#clock.monotonicMs())) / spanMs));
+      for (const session of waiting.splice(left))
+        session.leaveWhenAnswered("SHUTTING_DOWN", RETRY_AFTER_MS);
+    }
+  }
+
+  #endStandbys(): void {
+    for (const session of [...this.#standbys]) session.leave("SHUTTING_DOWN", RETRY_AFTER_MS);
+  }
+
   /** Ends each session once its requests are answered, and all of them after `graceMs`. */
   async close(graceMs: number): Promise<void> {
     this.#closing = true;
+    this.#endStandbys();
     for (const session of [...this.#sessions]) {
       session.leaveWhenAnswered("SHUTTING_DOWN", RETRY_AFTER_MS);
     }
@@ -162,7 +216,8 @@ export class SessionRegistry {
     this.#sweepTimer = undefined;
     const nowMs = this.#clock.monotonicMs();
     for (const session of this.#sessions) session.sweep(nowMs, HELLO_MS_MAX);
-    if (this.#sessions.size > 0) {
+    for (const session of this.#standbys) session.sweep(nowMs, HELLO_MS_MAX);
+    if (this.#sessions.size + this.#standbys.size > 0) {
       this.#sweepTimer = this.#clock.after(SWEEP_MS, () => this.#sweep());
     }
   }

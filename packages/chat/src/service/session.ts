@@ -150,7 +150,9 @@ export class Session implements SessionHandler, Flushable {
       if (frame.hello.protocolVersion !== PROTOCOL_VERSION) this.leave("PROTOCOL_VERSION");
       else if (registry.isClosing) this.leave("SHUTTING_DOWN", RETRY_AFTER_MS);
       else if (replica.view().clusterId === "") this.leave("NOT_READY", RETRY_AFTER_MS);
+      else if (frame.hello.standby && !registry.takesStandby) this.leave("OVERLOADED");
       if (this.hasEnded) return;
+      registry.setStandby(this, frame.hello.standby === true && frame.hello.token === "");
       const greeted = this.#greet(frame.hello);
       if (greeted !== undefined) {
         this.#state = "greeting";
@@ -250,6 +252,7 @@ export class Session implements SessionHandler, Flushable {
       publicUrl: this.#parts.publicUrl,
       heedsFocus: true,
       takeoverMs: this.#parts.registry.takeoverMs,
+      takesStandby: this.#parts.registry.takesStandby || undefined,
     });
     const foreign = hello.clusterId !== "" && hello.clusterId !== cluster.clusterId;
     if (hello.subscribe && identity !== undefined) {
@@ -368,7 +371,7 @@ export class Session implements SessionHandler, Flushable {
     if (this.hasEnded) return;
     const position = this.#subscription?.position ?? 0;
     this.#release();
-    this.#writer.goAway(reason, position, retryAfterMs);
+    this.#writer.goAway(reason, position, retryAfterMs, this.#parts.registry.isDraining);
     this.#writer.clear();
   }
 

@@ -23,6 +23,7 @@ import { Link, type LinkListener } from "./link.ts";
 import type { OwnFocus } from "./own-focus.ts";
 import { Pace } from "./pace.ts";
 import type { SignIn } from "./sign-in.ts";
+import { Standby } from "./standby.ts";
 
 /** What a hello needs to know of a subscription to resume it. */
 interface Resumable {
@@ -76,6 +77,7 @@ const ONLINE: ReadonlySet<ConnectionState> = new Set(["online", "probing", "hedg
 export class Connection implements LinkListener {
   readonly hedging: Hedging;
   readonly pace: Pace;
+  readonly #standby: Standby;
   readonly #needs: Needs;
   readonly #listener: ConnectionListener;
   readonly #wishes: Wishes;
@@ -99,7 +101,7 @@ export class Connection implements LinkListener {
   readonly #effects: Readonly<Record<ConnectionEffect, () => void>> = {
     choose: () => this.#choose(),
     dial: () => {
-      this.pace.dialled();
+      if (this.#candidate !== this.#standby.address) this.pace.dialled();
       this.#use(this.dial(this.#candidate, true));
     },
     "arm-dial": () => this.#arm(this.dialMs(this.#address)),
@@ -135,6 +137,7 @@ export class Connection implements LinkListener {
     "notify-closed": () => {
       this.#stopWatching();
       this.hedging.dropGoal();
+      this.#standby.close();
     },
   };
 
@@ -147,6 +150,7 @@ export class Connection implements LinkListener {
     this.#helloAlarm = new Alarm(needs.clock);
     this.hedging = new Hedging(needs, this);
     this.pace = new Pace(needs.random, needs.focus);
+    this.#standby = new Standby(needs, this);
   }
 
   /** Events raised by an effect wait until the transition's other effects have run. */
@@ -169,7 +173,8 @@ export class Connection implements LinkListener {
 
   /** Opens a link and queues its hello. A hedge asks for no events until it is the primary. */
   dial(address: string, subscribe: boolean): Link {
-    const link = new Link(address, this.#needs.transport, this.#needs.clock, this);
+    const { transport, clock } = this.#needs;
+    const link = this.#standby.take(address, this) ?? new Link(address, transport, clock, this);
     this.#greet(link, subscribe);
     return link;
   }
@@ -245,6 +250,7 @@ export class Connection implements LinkListener {
     if (frame.welcome !== undefined) this.#onWelcome(link, frame.welcome);
     if (link.isOpen && link.welcome) this.#listener.onFrame(link, frame, link === this.link);
     if (!link.isOpen) return;
+    if (link === this.link && (frame.welcome ?? frame.pong)) this.#standby.review();
     this.#onCluster(link, frame.cluster);
     if (frame.goAway === undefined) return;
     const { reason, retryAfterMs } = frame.goAway;
@@ -284,6 +290,12 @@ export class Connection implements LinkListener {
 
   #choose(): void {
     const { book, clock } = this.#needs;
+    const { address } = this.#standby;
+    if (address !== undefined) {
+      this.#candidate = address;
+      this.dispatch("due");
+      return;
+    }
     const wishes = { avoid: this.#address, preferLeader: this.#wishes.preferLeader === true };
     const { refusedBy: except } = this.pace;
     const hasTurn = except.size > 0 && this.trouble?.kind === "refused" && !book.allAmong(except);

@@ -21,7 +21,7 @@ export interface LinkListener {
 export class Link {
   readonly address: string;
   readonly #clock: Clock;
-  readonly #listener: LinkListener;
+  #listener: LinkListener;
   readonly #stream: TransportLink;
   isOpen = true;
   /** The latest welcome, with the latest view of the cluster. */
@@ -40,9 +40,9 @@ export class Link {
     this.#listener = listener;
     this.heardAtMs = clock.monotonicMs();
     this.#stream = transport.dial(address, {
-      onOpen: () => listener.onOpen(this),
+      onOpen: () => this.#listener.onOpen(this),
       onFrame: (bytes) => this.#receive(bytes),
-      onEnd: (end, detail) => listener.onEnd(this, end, detail),
+      onEnd: (end, detail) => this.#listener.onEnd(this, end, detail),
     });
   }
 
@@ -58,6 +58,13 @@ export class Link {
   /** The node sends signs of life unasked. */
   get isQuiet(): boolean {
     return this.focus !== undefined && this.welcome?.heedsFocus === true;
+  }
+
+  /** To its new listener it is a link that has just opened. */
+  handTo(listener: LinkListener): void {
+    this.#listener = listener;
+    this.welcome = undefined;
+    this.hellosUnanswered = 0;
   }
 
   greet(hello: Hello, focus: Focus | undefined): void {

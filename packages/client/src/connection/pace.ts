@@ -28,8 +28,14 @@ export class Pace {
     this.#focus = focus;
   }
 
+  /** As the node last said; 0 = it has no crowd. */
+  get takeoverMs(): number {
+    return this.#takeoverMs;
+  }
+
   /** Only a quiet client heeds it. Others move as they always have. */
-  learn({ welcome, pong }: ServerFrame): void {
+  learn({ welcome, pong, goAway }: ServerFrame): void {
+    if (goAway?.isTurn) this.isHurried = true;
     const told = pong ?? welcome;
     if (told === undefined || this.#focus.current === undefined) return;
     this.#takeoverMs = Math.min(told.takeoverMs ?? 0, TIMING.takeoverMsMax);

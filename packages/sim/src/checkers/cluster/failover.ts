@@ -1,15 +1,18 @@
 // How a client leaves a node, judged at its end of the wire. It does not stay with a silent one
 // (P7). If that node was crowded, a quiet client takes its turn, unless it has something to send.
-import { ServerFrame } from "@parley/protocol";
+// With a standby link to another node, it goes on there at once.
+import { ClientFrame, ServerFrame } from "@parley/protocol";
 import type { Tap } from "../../world/connection.ts";
 import type { SessionWorld } from "./quiet-session.ts";
 
 export const LEAVES_SILENT_NODE = "leaves a silent node";
 export const TAKES_ITS_TURN = "takes its turn";
+export const USES_ITS_STANDBY = "uses its standby";
 
 const SILENCE_US_MAX = { inUse: 4_000_000, hidden: 31_000_000 } as const;
 /** For so long after a link has ended, the client may still keep away from that node. */
 const BACKOFF_US = 5_000_000;
+const STANDBY_SILENCE_US = 29_000_000;
 /** Timers are rounded, and clocks drift. */
 const SLACK_US = 10_000;
 
@@ -31,6 +34,8 @@ interface Link {
   heardUs: number;
   /** As the node last said; 0 if it did not, or the client may not have listened. */
   takeoverMs: number;
+  /** As its last hello said. It is ready once the node has agreed. */
+  standby?: "asked" | "ready" | undefined;
 }
 
 /** The tab as it was when it lost its only link. */
@@ -49,6 +54,8 @@ export class Moving {
   #used: { readonly link: Link | undefined; readonly isHidden: boolean; readonly sinceUs: number };
   #endedUs = Number.NEGATIVE_INFINITY;
   #loss: Loss | undefined;
+  /** The client has lost its node, and should greet this link again. */
+  #move: { readonly standby: Link; readonly atUs: number } | undefined;
 
   constructor(tab: () => Tab, world: SessionWorld) {
     this.#tab = tab;
@@ -63,12 +70,23 @@ export class Moving {
     if (this.#loss !== undefined) this.#loss.dial ??= { node, afterUs: now() - this.#loss.atUs };
     const { isQuiet } = this.#tab();
     return {
+      onSent: (bytes) => {
+        const { hello } = ClientFrame.decode(bytes);
+        if (hello === undefined) return;
+        if (link.standby === "ready") this.#world.coverage.add("standbys-used");
+        link.standby = hello.standby ? "asked" : undefined;
+      },
       onReceived: (bytes) => {
         link.heardUs = now();
         if (!isQuiet) return;
-        const { pong, welcome } = ServerFrame.decode(bytes);
+        const { pong, welcome, goAway } = ServerFrame.decode(bytes);
+        if (goAway?.isTurn) {
+          link.takeoverMs = 0;
+          this.#world.coverage.add("sessions-drained");
+        }
         const told = pong ?? welcome;
-        if (told) link.takeoverMs = this.#links.size === 1 ? (told.takeoverMs ?? 0) : 0;
+        if (link.standby && welcome?.takesStandby) link.standby = "ready";
+        if (told) link.takeoverMs = this.#working().length === 1 ? (told.takeoverMs ?? 0) : 0;
       },
       onEnd: () => this.#ended(link),
     };
@@ -77,10 +95,24 @@ export class Moving {
   sample(): void {
     const tab = this.#tab();
     this.#checkSilence(tab);
+    this.#checkMove(tab);
     // Not at the dial: a message that hurries the client is counted a moment later.
     if (this.#loss?.dial === undefined) return;
     this.#checkTurn(this.#loss, this.#loss.dial, tab.asked);
     this.#loss = undefined;
+  }
+
+  #working(): Link[] {
+    return [...this.#links].filter(({ standby }) => standby === undefined);
+  }
+
+  #checkMove({ name }: Tab): void {
+    if (this.#move === undefined || this.#world.now() - this.#move.atUs <= SLACK_US) return;
+    const { standby } = this.#move;
+    this.#move = undefined;
+    if (standby.standby === undefined || !this.#links.has(standby)) return;
+    const detail = `${name} has lost its node, and leaves its link to ${standby.node} idle`;
+    this.#world.report({ property: USES_ITS_STANDBY, detail });
   }
 
   #ended(link: Link): void {
@@ -88,13 +120,17 @@ export class Moving {
     const atUs = this.#world.now();
     const mayBackOff = atUs - this.#endedUs < BACKOFF_US;
     this.#endedUs = atUs;
-    if (this.#links.size > 0 || link !== this.#used.link || link.takeoverMs === 0) return;
+    if (this.#working().length > 0 || link !== this.#used.link) return;
+    const standby = [...this.#links].find((one) => one.standby === "ready");
+    const isAlive = standby && atUs - standby.heardUs < STANDBY_SILENCE_US;
+    if (isAlive && standby.node !== link.node) this.#move = { standby, atUs };
+    if (this.#links.size > 0 || link.takeoverMs === 0) return;
     this.#loss = { ...this.#tab(), link, atUs, mayBackOff };
   }
 
   #checkSilence({ name, node, isHidden }: Tab): void {
     const nowUs = this.#world.now();
-    const link = [...this.#links].find((one) => one.node === node);
+    const link = this.#working().find((one) => one.node === node);
     if (link !== this.#used.link || isHidden !== this.#used.isHidden) {
       this.#used = { link, isHidden, sinceUs: nowUs };
     }

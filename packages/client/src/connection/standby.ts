@@ -1,0 +1,119 @@
+// In a crowd, a tab in use keeps an idle link to a second node. Most of a move's cost is the
+// handshake, so with that link the tab need not wait for its turn: moving is one frame.
+import { PROTOCOL_VERSION, type ServerFrame } from "@parley/protocol";
+import type { Clock, Random, Transport } from "../ports.ts";
+import { TIMING } from "../timing.ts";
+import { Alarm } from "../waiting.ts";
+import type { AddressBook } from "./address-book.ts";
+import type { Connection } from "./connection.ts";
+import { Link, type LinkListener } from "./link.ts";
+import type { OwnFocus } from "./own-focus.ts";
+
+interface Needs {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly transport: Transport;
+  readonly book: Pick<AddressBook, "choose" | "mayBeProxy">;
+  readonly focus: Pick<OwnFocus, "current">;
+}
+
+const HELLO = {
+  ...{ protocolVersion: PROTOCOL_VERSION, token: "", clusterId: "", standby: true },
+  ...{ subscribe: false, afterRevision: 0, maxCatchUpEvents: 0 },
+};
+/** So the node shows a sign of life only every 25 s. */
+const FOCUS = { roomIds: [], positions: false, hidden: true };
+
+export class Standby implements LinkListener {
+  readonly #needs: Needs;
+  readonly #connection: Pick<Connection, "link" | "pace">;
+  readonly #alarm: Alarm;
+  #link: Link | undefined;
+  /** The client's own node, or the last one. */
+  #ownNodeId = 0;
+  #wantedAtMs = 0;
+  /** Each failure doubles the pause before the next try. */
+  #failures = 0;
+
+  constructor(needs: Needs, connection: Pick<Connection, "link" | "pace">) {
+    this.#needs = needs;
+    this.#connection = connection;
+    this.#alarm = new Alarm(needs.clock);
+  }
+
+  /** Undefined unless there is one, and it leads to another node than the client's own. */
+  get address(): string | undefined {
+    const link = this.#link;
+    if (link?.welcome === undefined || link.welcome.nodeId === this.#ownNodeId) return undefined;
+    return this.#isSilent(link) ? undefined : link.address;
+  }
+
+  /** Hands the link to this address over, ready for its next hello. */
+  take(address: string, listener: LinkListener): Link | undefined {
+    const link = this.address === address ? this.#link : undefined;
+    if (link === undefined) return undefined;
+    this.#link = undefined;
+    link.handTo(listener);
+    return link;
+  }
+
+  /** Call it with each welcome and sign of life of the client's own node. */
+  review(): void {
+    const { clock, random } = this.#needs;
+    const [link, nowMs] = [this.#link, clock.monotonicMs()];
+    this.#ownNodeId = this.#connection.link?.welcome?.nodeId ?? this.#ownNodeId;
+    if (this.#isWanted) this.#wantedAtMs = nowMs;
+    const isUseless = link?.welcome !== undefined && this.address === undefined;
+    const isIdle = nowMs - this.#wantedAtMs > TIMING.standbyKeptMs;
+    if (link !== undefined && (isUseless || isIdle || this.#isSilent(link))) this.onEnd(link);
+    if (this.#link !== undefined || !this.#isWanted || this.#alarm.isSet) return;
+    // Those who have no node at all come first.
+    const spanMs = this.#connection.pace.takeoverMs * 2 ** this.#failures;
+    this.#alarm.set(spanMs + random.int(2 * spanMs), () => this.#dial());
+  }
+
+  close(): void {
+    this.#alarm.cancel();
+    this.#link?.close();
+    this.#link = undefined;
+  }
+
+  onOpen(): void {}
+
+  onFrame(link: Link, { welcome, goAway }: ServerFrame): void {
+    if (goAway !== undefined || (welcome !== undefined && !welcome.takesStandby)) this.onEnd(link);
+    else if (welcome !== undefined) {
+      link.welcome = welcome;
+      if (this.address === undefined) this.onEnd(link);
+      else this.#failures = 0;
+    }
+  }
+
+  onEnd(link: Link): void {
+    if (link !== this.#link) return;
+    const hasFailed = link.welcome === undefined || link.welcome.nodeId === this.#ownNodeId;
+    if (hasFailed) this.#failures = Math.min(this.#failures + 1, TIMING.standbyDoublingsMax);
+    this.close();
+  }
+
+  get #isWanted(): boolean {
+    const { link, pace } = this.#connection;
+    const isInUse = this.#needs.focus.current?.hidden === false;
+    return isInUse && pace.takeoverMs > 0 && link?.welcome?.takesStandby === true;
+  }
+
+  #isSilent({ heardAtMs }: Link): boolean {
+    return this.#needs.clock.monotonicMs() - heardAtMs > TIMING.hiddenSilenceMs;
+  }
+
+  #dial(): void {
+    const { book, clock, transport } = this.#needs;
+    const own = this.#connection.link?.address;
+    if (own === undefined || !this.#isWanted) return;
+    const other = book.choose(clock.monotonicMs(), { except: new Set([own]) })?.address;
+    const address = other ?? (book.mayBeProxy(own) ? own : undefined);
+    if (address === undefined) return;
+    this.#link = new Link(address, transport, clock, this);
+    this.#link.greet(HELLO, FOCUS);
+  }
+}
