@@ -125,6 +125,20 @@ export const QUIET_MUTANTS: readonly Mutant[] = [
     worlds: CROWDED,
   },
   {
+    name: "standby-left-idle",
+    what: "a tab that has lost its node waits for its turn, although it has a link to another",
+    edits: [
+      {
+        file: "packages/client/src/connection/connection.ts",
+        search: "if (address !== undefined) {",
+        replacement: "if (false) {",
+      },
+    ],
+    caughtBy: ["uses its standby"],
+    seedsMax: 12,
+    worlds: CROWDED,
+  },
+  {
     name: "message-waits-its-turn",
     what: "a client with a message to send waits for its turn like an idle one",
     edits: [{ file: PACE, search: " || this.isHurried", replacement: "" }],
