@@ -5,6 +5,7 @@ import { openFileLink, readFileAt } from "@parley/chat/files";
 import { ParleyError } from "@parley/protocol";
 import { playableTypeOf } from "@parley/protocol/playable";
 import { type Exchange, HttpError } from "../exchange.ts";
+import { readAhead } from "../read-ahead.ts";
 import type { Route } from "../route.ts";
 import { type ChatParts, ready, statusOf, visitorOf } from "../visit.ts";
 
@@ -40,25 +41,23 @@ async function serve(exchange: Exchange, node: AskedNode): Promise<void> {
     response.setHeader("content-range", `bytes */${size}`);
     throw new HttpError(416, `the file has ${size} bytes`);
   }
-  const read = async (offset: number) =>
-    (await readFileAt(node, { ...file, offset }, visitorOf(exchange))).subarray(0, to - offset);
-  // Before the head, so that a bucket's failure still gets its status.
-  let data = await read(from);
-  if (exchange.isOver) return;
-  response.writeHead(range ? 206 : 200, {
+  const read = (offset: number) => readFileAt(node, { ...file, offset }, visitorOf(exchange));
+  const head = {
     ...headersFor(name, request.url?.endsWith("?save") ? undefined : playableTypeOf(name)),
     ...(range && { "content-range": `bytes ${from}-${to - 1}/${size}` }),
     "content-length": to - from,
     etag: `"${file.fileId}"`,
-  });
-  for (let next = from + data.length; next < to && request.method === "GET"; next += data.length) {
-    if (!response.write(data)) {
-      const stall = setTimeout(() => response.destroy(), STALL_MS_MAX);
-      await once(response, "drain", { signal }).finally(() => clearTimeout(stall));
-    }
-    data = await read(next);
+  };
+  for await (const data of readAhead(read, from, to)) {
+    if (exchange.isOver) return;
+    // After the first piece, so that a bucket's failure still gets its status.
+    if (!response.headersSent) response.writeHead(range ? 206 : 200, head);
+    if (request.method !== "GET") break;
+    if (response.write(data)) continue;
+    const stall = setTimeout(() => response.destroy(), STALL_MS_MAX);
+    await once(response, "drain", { signal }).finally(() => clearTimeout(stall));
   }
-  response.end(data);
+  response.end();
 }
 
 /** Browsers obey the type whatever the bytes are, so HTML and SVG never run. */
