@@ -111,6 +111,7 @@ export class FakeSession {
         revision: node.revision,
         serverTimeMs: node.wallMs(),
         heedsFocus: node.heedsFocus,
+        takesStandby: node.takesStandby,
       },
     });
   }
@@ -156,6 +157,7 @@ export class FakeNode {
   greets = true;
   answersPings = true;
   heedsFocus = false;
+  takesStandby = false;
   hasQuorum = true;
   revision = 10;
   onRequest: ((session: FakeSession, request: SentRequest) => void) | undefined;

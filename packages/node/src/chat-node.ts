@@ -108,7 +108,7 @@ export class ChatNode {
     this.#runner = new JobRunner(this.replica?.view().trial ? trialJobs(created) : created, host);
   }
 
-  /** Before a planned stop, it sends a crowd to the other nodes. That takes up to ten seconds. */
+  /** Before a planned stop, it sends a crowd to the other nodes. That takes up to eight seconds. */
   async drain(): Promise<void> {
     await this.#serving?.services.chat.drain();
   }

@@ -19,8 +19,8 @@ const FRAMES_PER_TAKEOVER = 100;
 /** For each session. A process that was suspended in a write has measured far more. */
 const TAKEOVER_MS_MAX = 20;
 
-/** A node that stops sends its crowd away within this time, in steps of the other. */
-const DRAIN_MS_MAX = 10_000;
+/** A node that stops sends its crowd away within this time. Docker waits for 10 s by default. */
+const DRAIN_MS_MAX = 8_000;
 const DRAIN_STEP_MS = 20;
 
 type Tuning = Pick<

@@ -88,6 +88,8 @@ export class Connection implements LinkListener {
   problem = "";
   trouble: Trouble | undefined;
   #candidate = "";
+  /** The last dial took the standby link over. */
+  #isOnStandby = false;
   /** The primary's address. It outlives the link, to be penalised and avoided. */
   #address: string | undefined;
   readonly #stateAlarm: Alarm;
@@ -101,10 +103,11 @@ export class Connection implements LinkListener {
   readonly #effects: Readonly<Record<ConnectionEffect, () => void>> = {
     choose: () => this.#choose(),
     dial: () => {
-      if (this.#candidate !== this.#standby.address) this.pace.dialled();
+      this.#isOnStandby = this.#candidate === this.#standby.address;
+      if (!this.#isOnStandby) this.pace.dialled();
       this.#use(this.dial(this.#candidate, true));
     },
-    "arm-dial": () => this.#arm(this.dialMs(this.#address)),
+    "arm-dial": () => this.#arm(this.#isOnStandby ? this.#standbyMs : this.dialMs(this.#address)),
     "arm-greet": () => this.#arm(this.dialMs(this.#address)),
     // A probe that is under way keeps its deadline (P7).
     "arm-probe": () => {
@@ -305,6 +308,11 @@ export class Connection implements LinkListener {
     const waitMs = Math.max(candidate.waitMs, hasTurn ? 0 : this.pace.drawWaitMs());
     if (waitMs === 0) this.dispatch("due");
     else this.#stateAlarm.set(waitMs, () => this.dispatch("due"));
+  }
+
+  /** A standby needs no handshake. After silence it may be dead too, as on a changed network. */
+  get #standbyMs(): number {
+    return TIMING.dialMs + (this.trouble?.kind === "timeout" ? 0 : this.pace.dialPatienceMs);
   }
 
   #use(link: Link | undefined): void {
