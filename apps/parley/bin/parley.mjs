@@ -94,7 +94,7 @@ function buildMissingPage() {
 }
 
 async function run() {
-  // Password hashing would fill the default four threads, and the log's writes would wait.
+  // Slow name lookups could fill the default four threads, and the log's writes would wait.
   process.env.UV_THREADPOOL_SIZE ??= "16";
   const { directory } = module.enableCompileCache();
   // For storage threads and the nodes of `parley dev`.

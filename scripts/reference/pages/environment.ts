@@ -27,7 +27,7 @@ const VARIABLES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       "The secret for SMTP's OAuth 2, unless `mail.oauth.secret_file` is set.",
     PARLEY_SEALING_SECRET: "What seals second factors, unless `sealing_secret_file` is set.",
     UV_THREADPOOL_SIZE:
-      "Parley sets it to 16 unless it is set. With fewer threads, the log's writes can wait for password hashing.",
+      "Parley sets it to 16 unless it is set. With fewer threads, the log's writes can wait for slow name lookups.",
     "HTTPS_PROXY https_proxy HTTP_PROXY http_proxy": "A proxy for outgoing requests.",
     NODE_USE_ENV_PROXY: "Node uses that proxy only if this is `1`.",
   },

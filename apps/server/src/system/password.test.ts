@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { createPasswordHasher, DEFAULT_COST } from "./password.ts";
 import { formatPhc, parsePhc } from "./phc.ts";
@@ -71,4 +72,15 @@ describe("the password hasher", () => {
     expect(refused[0]?.reason).toMatchObject({ reason: "OVERLOADED", retryAfterMs: 1_000 });
     expect(await hasher.hash("and then again")).toContain("$argon2id$");
   });
+});
+
+it("P11: hashes in turn keep the memory of one, however many threads Node has", () => {
+  const script = `
+    import { createPasswordHasher } from ${JSON.stringify(import.meta.resolve("./password.ts"))};
+    const [hasher, before] = [createPasswordHasher(), process.memoryUsage.rss()];
+    for (let turn = 0; turn < 32; turn += 1) await hasher.hash("secret");
+    console.log((process.memoryUsage.rss() - before) / 2 ** 20);`;
+  const env = { UV_THREADPOOL_SIZE: "16" };
+  const grownMib = execFileSync(process.execPath, ["--input-type=module", "-e", script], { env });
+  expect(Number(grownMib)).toBeLessThan(120);
 });

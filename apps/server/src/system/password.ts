@@ -1,7 +1,8 @@
 // argon2id on OpenSSL's implementation, off the main loop, few at a time.
-import { argon2, randomBytes, timingSafeEqual } from "node:crypto";
+import { randomBytes, timingSafeEqual } from "node:crypto";
+import { once } from "node:events";
 import { availableParallelism } from "node:os";
-import { promisify } from "node:util";
+import { Worker } from "node:worker_threads";
 import type { PasswordHasher } from "@parley/chat/service";
 import { ParleyError } from "@parley/protocol";
 import { type Argon2Cost, formatPhc, parsePhc } from "./phc.ts";
@@ -14,9 +15,26 @@ const HASH_BYTES = 32;
 const WAITING_MAX = 256;
 const RETRY_AFTER_MS = 1_000;
 
-function derive(message: string, nonce: Uint8Array, cost: Argon2Cost, tagLength: number) {
+const HASHING = `
+  const { argon2Sync } = process.getBuiltinModule("node:crypto");
+  const { parentPort } = process.getBuiltinModule("node:worker_threads");
+  parentPort.on("message", (asked) => parentPort.postMessage(argon2Sync("argon2id", asked)));`;
+
+/**
+ * glibc keeps a hash's memory for the thread that has used it. In Node's pool of 16 threads that
+ * would be over 300 MiB, so hashes have threads of their own, and as few as run at once.
+ */
+const idle: Worker[] = [];
+
+async function derive(message: string, nonce: Uint8Array, cost: Argon2Cost, tagLength: number) {
   const { memoryKib: memory, passes, parallelism } = cost;
-  return promisify(argon2)("argon2id", { message, nonce, parallelism, tagLength, memory, passes });
+  const thread = idle.pop() ?? new Worker(HASHING, { eval: true, execArgv: [] });
+  thread.ref();
+  thread.postMessage({ message, nonce, parallelism, tagLength, memory, passes });
+  const [hash] = await once(thread, "message");
+  thread.unref();
+  idle.push(thread);
+  return hash as Uint8Array;
 }
 
 /** Runs at most `concurrency` tasks at once and lets at most `WAITING_MAX` wait. */
