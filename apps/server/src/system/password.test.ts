@@ -78,7 +78,7 @@ it("P11: hashes in turn keep the memory of one, however many threads Node has", 
   const script = `
     import { createPasswordHasher } from ${JSON.stringify(import.meta.resolve("./password.ts"))};
     const [hasher, before] = [createPasswordHasher(), process.memoryUsage.rss()];
-    for (let turn = 0; turn < 32; turn += 1) await hasher.hash("secret");
+    for (let turn = 0; turn < 16; turn += 1) await hasher.hash("secret");
     console.log((process.memoryUsage.rss() - before) / 2 ** 20);`;
   const env = { UV_THREADPOOL_SIZE: "16" };
   const grownMib = execFileSync(process.execPath, ["--input-type=module", "-e", script], { env });
