@@ -28,8 +28,12 @@ test("a lone node sends nobody away before it stops", async () => {
   expect(sessions.filter(({ goAway }) => goAway !== undefined)).toEqual([]);
 });
 
-test("a node that is about to stop sends its crowd away evenly", async () => {
-  const world = await World.upgraded({ tuning: { sessionsMovingAtOnce: 0 } });
+test.each([
+  { takeoverMsPerSession: 5, stepMs: 500, gone: [100, 200] },
+  { takeoverMsPerSession: 80, stepMs: 4_000, gone: [50, 100] },
+])("before a stop, a crowd leaves evenly, at $takeoverMsPerSession ms each", async (row) => {
+  const { takeoverMsPerSession } = row;
+  const world = await World.upgraded({ tuning: { sessionsMovingAtOnce: 0, takeoverMsPerSession } });
   const sessions = await greeted(world, 200);
   const view = world.log.view();
   const other = { id: 2, address: "other:1", httpAddress: "" };
@@ -41,9 +45,9 @@ test("a node that is about to stop sends its crowd away evenly", async () => {
   const drained = world.service.drain();
   const gone = [];
   for (let step = 0; step < 2; step += 1) {
-    await world.clock.advance(500);
+    await world.clock.advance(row.stepMs);
     gone.push(sessions.filter(({ goAway }) => goAway?.isTurn).length);
   }
   await drained;
-  expect(gone).toEqual([100, 200]);
+  expect(gone).toEqual(row.gone);
 });

@@ -35,6 +35,8 @@ export class SessionRegistry {
   readonly #sessions = new Set<Session>();
   /** These are not among `#sessions`. */
   readonly #standbys = new Set<Session>();
+  /** Those that a drain has sent away. */
+  readonly #called = new WeakSet<Session>();
   readonly #bySignIn = new SetMap<Session>();
   #sweepTimer: Timer | undefined;
   #cursorTimer: Timer | undefined;
@@ -83,8 +85,9 @@ export class SessionRegistry {
     return waiting > 0 ? Math.ceil(waiting * eachMs) : undefined;
   }
 
-  get isDraining(): boolean {
-    return this.#isDraining;
+  /** As in a `GoAway`. */
+  isTurnOf(session: Session): boolean {
+    return this.#called.has(session);
   }
 
   get takesStandby(): boolean {
@@ -169,20 +172,24 @@ export class SessionRegistry {
 
   /**
    * Sends a crowd away no faster than the other nodes can take it, and serves the rest meanwhile.
-   * So each client is without a node only for its own handshake.
+   * So each client is without a node only for its own handshake. Those for whom the time is too
+   * short stay until the node closes, and then take turns as after a failure.
    */
   async drain(): Promise<void> {
-    const spanMs = Math.min(this.takeoverMs ?? 0, DRAIN_MS_MAX);
-    if (spanMs === 0) return;
+    const { takeoverMs } = this;
+    if (takeoverMs === undefined) return;
     this.#isDraining = true;
     this.#endStandbys();
     const waiting = [...this.#sessions];
-    const [count, endMs] = [waiting.length, this.#clock.monotonicMs() + spanMs];
-    while (waiting.length > 0) {
+    const [count, startMs] = [waiting.length, this.#clock.monotonicMs()];
+    const endMs = Math.min(takeoverMs, DRAIN_MS_MAX);
+    for (let pastMs = 0; pastMs < endMs; ) {
       await new Promise<void>((resolve) => this.#clock.after(DRAIN_STEP_MS, resolve));
-      const left = Math.max(0, Math.floor((count * (endMs - this.#clock.monotonicMs())) / spanMs));
-      for (const session of waiting.splice(left))
+      pastMs = Math.min(this.#clock.monotonicMs() - startMs, endMs);
+      for (const session of waiting.splice(Math.floor(count * (1 - pastMs / takeoverMs)))) {
+        this.#called.add(session);
         session.leaveWhenAnswered("SHUTTING_DOWN", RETRY_AFTER_MS);
+      }
     }
   }
 

@@ -371,7 +371,7 @@ export class Session implements SessionHandler, Flushable {
     if (this.hasEnded) return;
     const position = this.#subscription?.position ?? 0;
     this.#release();
-    this.#writer.goAway(reason, position, retryAfterMs, this.#parts.registry.isDraining);
+    this.#writer.goAway(reason, position, retryAfterMs, this.#parts.registry.isTurnOf(this));
     this.#writer.clear();
   }
 

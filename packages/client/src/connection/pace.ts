@@ -17,6 +17,8 @@ export class Pace {
   isHurried = false;
   /** The nodes that have refused this turn's dials. That cost them nothing, so the turn goes on. */
   readonly refusedBy = new Set<string>();
+  /** A stopping node has said that this is the client's turn. That holds for one dial. */
+  #isCalled = false;
   #takeoverMs = 0;
   /** The same for the largest crowd of late. */
   #crowdMs = 0;
@@ -35,7 +37,7 @@ export class Pace {
 
   /** Only a quiet client heeds it. Others move as they always have. */
   learn({ welcome, pong, goAway }: ServerFrame): void {
-    if (goAway?.isTurn) this.isHurried = true;
+    if (goAway?.isTurn) this.#isCalled = true;
     const told = pong ?? welcome;
     if (told === undefined || this.#focus.current === undefined) return;
     this.#takeoverMs = Math.min(told.takeoverMs ?? 0, TIMING.takeoverMsMax);
@@ -43,6 +45,7 @@ export class Pace {
   }
 
   dialled(): void {
+    this.#isCalled = false;
     if (this.refusedBy.size === 0) this.#turns += 1;
   }
 
@@ -52,6 +55,7 @@ export class Pace {
 
   online(): void {
     this.isHurried = false;
+    this.#isCalled = false;
     this.#turns = 0;
     this.refusedBy.clear();
   }
@@ -71,7 +75,7 @@ export class Pace {
     this.refusedBy.clear();
     const spreadMs = this.#takeoverMs * Math.min(2 ** this.#turns, WIDENING_MAX);
     const halfMs = Math.floor(Math.min(spreadMs, TIMING.takeoverMsMax) / 2);
-    if (halfMs === 0 || this.isHurried) return 0;
+    if (halfMs === 0 || this.isHurried || this.#isCalled) return 0;
     return this.#random.int(halfMs) + (this.#focus.current?.hidden ? halfMs : 0);
   }
 }
