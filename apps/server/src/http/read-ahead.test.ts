@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { buffer } from "node:stream/consumers";
 import { setImmediate as turn } from "node:timers/promises";
 import { LIMITS } from "@parley/protocol";
 import { expect, test } from "vitest";
@@ -25,12 +26,9 @@ function bucket(starts: readonly number[], failsAt = new Set<number>()) {
   return { counts, read };
 }
 
-const joined = async (pieces: AsyncIterable<Uint8Array>) =>
-  Buffer.concat(await Array.fromAsync(pieces));
-
 test("eight pieces are read at once, and each only once", async () => {
   const { counts, read } = bucket(WHOLE);
-  expect((await joined(readAhead(read, 0, FILE.length))).equals(FILE)).toBe(true);
+  expect((await buffer(readAhead(read, 0, FILE.length))).equals(FILE)).toBe(true);
   expect(counts).toEqual({ reads: 21, open: 0, openMax: 8 });
 });
 
@@ -38,7 +36,7 @@ test("a range is right with pieces of any size, and after a failure ahead", asyn
   const uneven = WHOLE.map((start, at) => (at < 5 ? start : start - 100));
   const { read } = bucket(uneven, new Set([3 * PIECE]));
   const [from, to] = [13, 17 * PIECE + 3];
-  expect((await joined(readAhead(read, from, to))).equals(FILE.subarray(from, to))).toBe(true);
+  expect((await buffer(readAhead(read, from, to))).equals(FILE.subarray(from, to))).toBe(true);
 });
 
 test("P11: paused downloads hold a bounded number of pieces, and give them back", async () => {

@@ -254,7 +254,7 @@ export class ChatService {
     };
   }
 
-  /** Before a planned stop: see `SessionRegistry.drain`. A lone node has nowhere to send anybody. */
+  /** Before a planned stop: see `SessionRegistry.drain`. A lone node sends nobody away. */
   async drain(): Promise<void> {
     const { replica, nodeId } = this.#parts;
     const { nodes, members } = replica.view();

@@ -1,5 +1,6 @@
+import { MemberView, messageOf } from "@parley/protocol";
 import { expect, test, vi } from "vitest";
-import { World } from "../../test/support/server-world.ts";
+import { type TestClient, World } from "../../test/support/server-world.ts";
 
 async function greeted(world: World, count: number, standby?: boolean) {
   const clients = Array.from({ length: count }, () => world.connect());
@@ -10,7 +11,7 @@ async function greeted(world: World, count: number, standby?: boolean) {
 
 test("P11: standbys are no crowd, are limited, and never keep a session out", async () => {
   const world = await World.upgraded({ tuning: { sessionsMax: 10, sessionsMovingAtOnce: 1 } });
-  const standbys = [];
+  const standbys: TestClient[] = [];
   for (let at = 0; at < 6; at += 1) standbys.push(...(await greeted(world, 1, true)));
   const kept = () => standbys.filter(({ goAway }) => goAway === undefined);
   expect(kept().map(({ frames }) => frames[0]?.welcome?.takeoverMs)).toEqual(
@@ -40,7 +41,7 @@ test.each([
   vi.spyOn(world.log, "view").mockReturnValue({
     ...view,
     nodes: [...view.nodes, other],
-    members: [{ nodeId: 2, heard: true }],
+    members: [messageOf(MemberView, { nodeId: 2, heard: true })],
   });
   const drained = world.service.drain();
   const gone = [];

@@ -107,7 +107,8 @@ export class Connection implements LinkListener {
       if (!this.#isOnStandby) this.pace.dialled();
       this.#use(this.dial(this.#candidate, true));
     },
-    "arm-dial": () => this.#arm(this.#isOnStandby ? this.#standbyMs : this.dialMs(this.#address)),
+    "arm-dial": () =>
+      this.#arm(this.#isOnStandby ? this.pace.standbyMs(this.trouble) : this.dialMs(this.#address)),
     "arm-greet": () => this.#arm(this.dialMs(this.#address)),
     // A probe that is under way keeps its deadline (P7).
     "arm-probe": () => {
@@ -308,11 +309,6 @@ export class Connection implements LinkListener {
     const waitMs = Math.max(candidate.waitMs, hasTurn ? 0 : this.pace.drawWaitMs());
     if (waitMs === 0) this.dispatch("due");
     else this.#stateAlarm.set(waitMs, () => this.dispatch("due"));
-  }
-
-  /** A standby needs no handshake. After silence it may be dead too, as on a changed network. */
-  get #standbyMs(): number {
-    return TIMING.dialMs + (this.trouble?.kind === "timeout" ? 0 : this.pace.dialPatienceMs);
   }
 
   #use(link: Link | undefined): void {

@@ -1,7 +1,7 @@
 // Keeps a crowd from trampling the nodes that are left. If thousands dial at once, every handshake
 // takes longer than its client waits, and is begun again. So they take turns, tabs in use first.
 import type { ServerFrame } from "@parley/protocol";
-import type { Random } from "../ports.ts";
+import type { Random, Trouble } from "../ports.ts";
 import { TIMING } from "../timing.ts";
 import type { OwnFocus } from "./own-focus.ts";
 
@@ -63,6 +63,11 @@ export class Pace {
   /** How much longer than usual a dial may take. It may stand in line behind the whole crowd. */
   get dialPatienceMs(): number {
     return Math.min(this.#crowdMs, TIMING.crowdDialPatienceMsMax);
+  }
+
+  /** How long a standby may take to answer. After silence it may be dead too. */
+  standbyMs(trouble: Trouble | undefined): number {
+    return TIMING.dialMs + (trouble?.kind === "timeout" ? 0 : this.dialPatienceMs);
   }
 
   /** How much longer than usual a call may take before another node is tried. */
