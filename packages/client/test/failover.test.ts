@@ -109,6 +109,9 @@ test.each([
   ["finishSignOn", {}, 0],
   ["linkProvider", {}, 0],
   ["testMail", {}, 0],
+  ["runCommand", {}, 0],
+  ["click", {}, 0],
+  ["useApp", {}, 0],
 ] as const)("a slow %s %j goes to %i other nodes", async (name, fields, copies) => {
   const { clock, client, node } = await startedWorld(2);
   watch(client.call(name, fields));

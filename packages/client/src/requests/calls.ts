@@ -49,12 +49,16 @@ interface Needs {
   readonly book: Pick<AddressBook, "allAmong">;
 }
 
-/** A provider takes its code only once, and each node would send its own mail. */
 const UNHEDGED: readonly OperationName[] = [
+  // A provider takes its code only once, and each node would send its own mail.
   "finishSignOn",
   "linkProvider",
   "testSignOn",
   "testMail",
+  // These wait for an app. Its answer for this person alone would be lost if the session moved.
+  "runCommand",
+  "click",
+  "useApp",
 ];
 /** Half of what a session may leave unanswered is reserved for sends. */
 const CALLS_MAX = Math.min(1_024, LIMITS.unansweredRequestsPerSessionMax / 2);
