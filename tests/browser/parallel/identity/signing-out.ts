@@ -28,13 +28,13 @@ describe.skipIf(CHROMIUM === undefined)(
       const { page } = lasse;
       await say(page, "said");
       await delivered(page, "said");
-      await composer(page).fill("half a thought");
+      // A draft that fits a message soon reaches the account, and is then no loss.
+      const draft = "half a thought".padEnd(LIMITS.bodyBytesMax + 1, ".");
+      await composer(page).fill(draft);
       await until(async () => (await kept(page)).includes("parley-cache"), "a cache");
       await openSignOut(page);
       const dialog = page.getByRole("dialog");
-      await expect
-        .poll(() => dialog.getByLabel("Unsent messages").inputValue())
-        .toBe("half a thought");
+      await expect.poll(() => dialog.getByLabel("Unsent messages").inputValue()).toBe(draft);
       await hasNoViolations(page);
       await dialog.getByRole("button", { name: "Discard and sign out" }).click();
       await page.getByLabel("Username").waitFor();
