@@ -87,6 +87,32 @@ export function without(bucket: Uint8Array, text: number): Uint8Array {
   return rest.subarray(0, size + rest.copy(rest, size, copied));
 }
 
+/** A term's bytes as Latin-1, since a term that was cut may be no UTF-8, and its texts. */
+type Entry = [term: string, texts: number[]];
+
+export function* entriesOf(bucket: Uint8Array): Generator<Entry> {
+  const bytes = Buffer.from(bucket.buffer, bucket.byteOffset, bucket.length);
+  for (let at = 0; at < bytes.length; ) {
+    const countAt = at + 1 + bytes.readUInt8(at);
+    const entry: Entry = [bytes.toString("latin1", at + 1, countAt), []];
+    const end = countAt + 2 + 2 * bytes.readUInt16BE(countAt);
+    for (at = countAt + 2; at < end; at += 2) entry[1].push(bytes.readUInt16BE(at));
+    yield entry;
+  }
+}
+
+export function bucketFrom(entries: readonly Entry[]): Uint8Array {
+  const size = entries.reduce((sum, [term, texts]) => sum + 3 + term.length + 2 * texts.length, 0);
+  const bytes = Buffer.alloc(size);
+  let at = 0;
+  for (const [term, texts] of entries) {
+    at = bytes.writeUInt8(term.length, at);
+    at = bytes.writeUInt16BE(texts.length, at + bytes.write(term, at, "latin1"));
+    for (const text of texts) at = bytes.writeUInt16BE(text, at);
+  }
+  return bytes;
+}
+
 /** Kept, because megabytes of new arrays would bring on a full garbage collection. */
 let dictionary: Dictionary | undefined;
 

@@ -3,13 +3,14 @@
 // or a deletion patches it, so the old words leave the file with the old text. Where that would
 // take too long, the segment is dropped, and built again between batches. Meanwhile a search scans
 // whatever no segment covers.
-import { crc32 } from "node:zlib";
 import { MentionList } from "@parley/protocol";
 import { CountMap } from "../collections.ts";
 import { type Connection, query, scalar } from "../sql/database.ts";
 import { contentHash } from "../sql/hash.ts";
+import { deleteBuckets, type Range, readBucket, writeBucket } from "./buckets.ts";
 import { withFileNames } from "./file-names.ts";
-import { BUCKETS, find, invert, type Lookup, without } from "./postings.ts";
+import { BUCKETS, invert, without } from "./postings.ts";
+import { Summaries } from "./summaries.ts";
 import { UNICODE_MARKS, unicodeMark } from "./unicode.ts";
 import { indexedForm } from "./words.ts";
 
@@ -18,21 +19,17 @@ const INDEX_VERSION = 2;
 export const SEARCH_TABLES = {
   search_segments:
     "first_id INTEGER PRIMARY KEY, last_id INTEGER NOT NULL, is_full INTEGER NOT NULL, checksum INTEGER NOT NULL",
-  // id = first_id × BUCKETS + the bucket's number.
+  // id = first_id × BUCKETS + the bucket's number. Summaries have the negative ids.
   search_buckets: "id INTEGER PRIMARY KEY, checksum INTEGER NOT NULL, terms BLOB NOT NULL",
 };
 /** The indexes of older programs. They rebuild theirs when they find none. */
 const OLD_TABLES = ["search_index", "search_words", "search_changed"];
 
-type Range = [firstId: number, lastId: number];
 type Segment = [...Range, isFull: number, checksum: number];
 
 /** From the one that may cover an id, back to the oldest. */
 export const SEGMENTS = query<Segment>(
   "SELECT * FROM search_segments WHERE first_id <= ? ORDER BY first_id DESC",
-);
-const BUCKET = query<[number, Uint8Array]>(
-  "SELECT checksum, terms FROM search_buckets WHERE id = ?",
 );
 const BUCKET_BYTES = scalar(
   "SELECT sum(length(terms)) FROM search_buckets WHERE id >= ? AND id < ?",
@@ -99,16 +96,6 @@ export function followedTo(appliedIndex: number): number {
   return -1 - (INDEX_VERSION * 2 ** 32 + (appliedIndex % 2 ** 32)) * UNICODE_MARKS - unicodeMark();
 }
 
-function checksumOf(id: number, lastId: number, terms: Uint8Array): number {
-  return crc32(terms, contentHash([id, lastId]) >>> 0);
-}
-
-/** Undefined if it is damaged. */
-function readBucket(db: Connection, id: number, lastId: number): Uint8Array | undefined {
-  const [checksum, terms] = db.get(BUCKET, id) ?? [];
-  return terms && checksum === checksumOf(id, lastId, terms) ? terms : undefined;
-}
-
 /** Whether a change leaves the index as it is. Unchanged columns keep their identity. */
 export function isSameText(before: StoredText, after: StoredText): boolean {
   const hasSameFiles = before.attachments === after.attachments;
@@ -121,36 +108,10 @@ function bucketsOf(number: number, message: StoredText): Uint8Array[] {
   return invert(new Map([[number, text]]), Buffer.byteLength(text));
 }
 
-/**
- * The ids of a segment's messages that fit one lookup of each list, the newest first.
- * Undefined if the segment is damaged. The list that rules the segment out is moved to the front,
- * since it will probably rule out the next one too.
- */
-export function matchesIn(
-  db: Connection,
-  [firstId, lastId]: Range,
-  lists: (readonly Lookup[])[],
-): number[] | undefined {
-  let matches: Set<number> | undefined;
-  for (const [at, lookups] of lists.entries()) {
-    const left = new Set<number>();
-    for (const lookup of lookups) {
-      const terms = readBucket(db, firstId * BUCKETS + lookup.bucket, lastId);
-      if (terms === undefined) return undefined;
-      find(terms, firstId, lookup, (id) => matches?.has(id) !== false && left.add(id));
-    }
-    if (left.size === 0) {
-      lists.unshift(...lists.splice(at, 1));
-      return [];
-    }
-    matches = left;
-  }
-  return matches && [...matches].sort((x, y) => y - x);
-}
-
 /** The writing side; the transactions are the machine's. */
 export class SearchIndex {
   readonly #db: Connection;
+  readonly #summaries: Summaries;
   /** Ranges up to `#indexed` that no segment covers. */
   readonly #gaps: Range[] = [];
   #indexed = 0;
@@ -160,11 +121,11 @@ export class SearchIndex {
   /** What the newest changing entry has patched: buckets in all, and messages by segment. */
   #patched = { revision: 0, buckets: 0, messages: new CountMap<number>() };
 
-  constructor(
-    db: Connection,
-    { searchFollowed, appliedIndex }: Position & { appliedIndex: number },
-  ) {
+  /** `meta` is the machine's own, whose version changes. */
+  constructor(db: Connection, meta: Position & { appliedIndex: number; stateVersion: number }) {
+    const { searchFollowed, appliedIndex } = meta;
     this.#db = db;
+    this.#summaries = new Summaries(db, meta);
     const segments = db.all(SEGMENTS, Number.MAX_VALUE).reverse();
     this.#isStale =
       searchFollowed !== followedTo(appliedIndex) ||
@@ -173,8 +134,9 @@ export class SearchIndex {
     for (const [firstId, lastId] of this.#isStale ? [] : segments) {
       if (firstId > this.#indexed + 1) this.#gaps.push([this.#indexed + 1, firstId - 1]);
       this.#indexed = lastId;
+      this.#summaries.want(firstId);
     }
-    if (this.isDue(appliedIndex)) this.#lagCharacters = Number.POSITIVE_INFINITY;
+    if (this.#needsSegment(appliedIndex)) this.#lagCharacters = Number.POSITIVE_INFINITY;
   }
 
   /** To be stored with the state as of `appliedIndex`. */
@@ -185,6 +147,10 @@ export class SearchIndex {
 
   /** Whether there is work for a quiet moment. */
   isDue(appliedIndex: number): boolean {
+    return this.#needsSegment(appliedIndex) || this.#summaries.due(this.#indexed) !== undefined;
+  }
+
+  #needsSegment(appliedIndex: number): boolean {
     const lag = appliedIndex - this.#indexed;
     return lag >= DUE_REVISIONS || this.#gaps.length > 0 || this.isOverdue(appliedIndex);
   }
@@ -212,7 +178,7 @@ export class SearchIndex {
     }
     const [firstId = 0, lastId = 0] = this.#db.get(SEGMENTS, before.id) ?? [];
     if (lastId < before.id || this.#patch([firstId, lastId], before, after)) return;
-    this.#drop(firstId);
+    this.#drop([firstId, lastId]);
     this.#gaps.push([firstId, lastId]);
   }
 
@@ -231,7 +197,8 @@ export class SearchIndex {
       const terms = readBucket(this.#db, firstBucket + bucket, lastId);
       if (terms === undefined) return false;
       const patched = Buffer.concat([without(terms, number), added]);
-      this.#writeBucket(firstBucket + bucket, lastId, patched);
+      writeBucket(this.#db, firstBucket + bucket, lastId, patched);
+      this.#summaries.dropBucket(before.id, bucket);
       this.#patched.buckets += 1;
     }
     // Finding the words of a long text takes time, however few they are.
@@ -240,8 +207,13 @@ export class SearchIndex {
     return this.#db.number(BUCKET_BYTES, firstBucket, firstBucket + BUCKETS) <= PATCHED_BYTES_MAX;
   }
 
-  /** Builds one segment. Returns how many new revisions it covers. */
+  /** Builds one segment, or a part of a summary. Returns how many new revisions it covers. */
   advance(appliedIndex: number, messages: Messages): number {
+    const span = this.#needsSegment(appliedIndex) ? undefined : this.#summaries.due(this.#indexed);
+    if (span !== undefined) {
+      this.#summaries.advance(span);
+      return 0;
+    }
     if (this.#isStale) {
       for (const name of OLD_TABLES) this.#db.run(`DROP TABLE IF EXISTS ${name}`);
       this.#db.run("DELETE FROM search_segments");
@@ -257,9 +229,9 @@ export class SearchIndex {
     if (before < appliedIndex) {
       const [firstId = 0, lastId, isFull] = this.#db.get(SEGMENTS, before) ?? [];
       const grows = lastId === before && !isFull;
-      if (grows) this.#drop(firstId);
+      if (grows) this.#drop([firstId, before]);
       // A stale index's buckets go as the new one advances. All at once could be gigabytes.
-      this.#dropBuckets(before + 1, SEGMENT_REVISIONS + DUE_REVISIONS);
+      this.#dropBuckets([before + 1, before + SEGMENT_REVISIONS + DUE_REVISIONS]);
       this.#indexed = this.#build([grows ? firstId : before + 1, appliedIndex], messages);
     }
     if (this.#indexed === appliedIndex) this.#lagCharacters = 0;
@@ -287,7 +259,7 @@ export class SearchIndex {
     if (texts.size === 0 && lastId === fullId) {
       // One empty segment covers all up to the next message, since a restore skips billions.
       lastId = Math.min(upToId, (this.#db.get(FIRST_ID_AFTER, fullId) ?? upToId + 1) - 1);
-      if (lastId > this.#indexed) this.#dropBuckets(firstId, lastId - firstId + 1);
+      if (lastId > this.#indexed) this.#dropBuckets([firstId, lastId]);
     }
     const segment = [firstId, lastId, Number(lastId >= fullId || bytes >= SEGMENT_BYTES)];
     this.#db.run(
@@ -296,24 +268,20 @@ export class SearchIndex {
       contentHash(segment),
     );
     for (const [bucket, terms] of invert(texts, bytes).entries()) {
-      this.#writeBucket(firstId * BUCKETS + bucket, lastId, terms);
+      writeBucket(this.#db, firstId * BUCKETS + bucket, lastId, terms);
     }
+    this.#summaries.want(firstId);
     return lastId;
   }
 
-  #writeBucket(id: number, lastId: number, terms: Uint8Array): void {
-    const checksum = checksumOf(id, lastId, terms);
-    this.#db.run("REPLACE INTO search_buckets VALUES (?, ?, ?)", id, checksum, terms);
+  #drop(segment: Range): void {
+    this.#db.run("DELETE FROM search_segments WHERE first_id = ?", segment[0]);
+    this.#dropBuckets(segment);
   }
 
-  #drop(firstId: number): void {
-    this.#db.run("DELETE FROM search_segments WHERE first_id = ?", firstId);
-    this.#dropBuckets(firstId, 1);
-  }
-
-  /** Those of the segments that begin at one of `count` ids. */
-  #dropBuckets(firstId: number, count: number): void {
-    const ids = [firstId * BUCKETS, (firstId + count) * BUCKETS];
-    this.#db.run("DELETE FROM search_buckets WHERE id >= ? AND id < ?", ...ids);
+  /** Those of the segments that begin in the range, and of its summaries. */
+  #dropBuckets(range: Range): void {
+    deleteBuckets(this.#db, range[0] * BUCKETS, (range[1] + 1) * BUCKETS);
+    this.#summaries.drop(range);
   }
 }

@@ -10,11 +10,13 @@ import {
 } from "@parley/protocol";
 import type { Feature } from "../../feature.ts";
 import { read } from "../../operation.ts";
+import { matchesIn } from "../../search/buckets.ts";
 import { splitRanges, withFileNames } from "../../search/file-names.ts";
 import { findPhrases, lookupsOf } from "../../search/phrases.ts";
-import { type Lookup, lookupOf } from "../../search/postings.ts";
+import { BUCKETS, type Lookup, lookupOf } from "../../search/postings.ts";
 import { phraseSearch, type SearchQuery } from "../../search/query.ts";
-import { followedTo, matchesIn, SEGMENTS, tagsOf } from "../../search/segments.ts";
+import { followedTo, SEGMENTS, tagsOf } from "../../search/segments.ts";
+import { skipperOf } from "../../search/summaries.ts";
 import { query, scalar } from "../../sql/database.ts";
 import { blockedIds } from "../../state/access.ts";
 import { LAST_ID } from "../../state/catch-up.ts";
@@ -35,8 +37,8 @@ const CHARACTERS_MAX = 1024 * 1024;
 const SEGMENTS_MAX = 8_192;
 const WORDS_ASKED_MAX = 8;
 /**
- * If so many segments have not filled the page, and the rooms or the authors have no more messages
- * than this, only the segments that hold one of those are asked.
+ * If so many segments have not filled the page, those without the words are skipped. So are those
+ * without a message of the rooms or the authors, if these have no more messages than this.
  */
 const SEGMENTS_BEFORE_SKIPPING = 32;
 const FEW_MESSAGES_MAX = 32_768;
@@ -50,6 +52,9 @@ const PATTERN_LENGTH_MAX = 24;
 const FIRST_FROM = query<[number, number]>(
   `SELECT id, ${STORED_AT_MS} FROM messages
    WHERE id >= ? ORDER BY id LIMIT 1`,
+);
+const SEGMENT_BACK = scalar(
+  "SELECT first_id FROM search_segments WHERE first_id < ? ORDER BY first_id DESC LIMIT 1 OFFSET ?",
 );
 const ID_AT = scalar("SELECT id FROM messages WHERE room_id = ? AND seq = ?");
 const LISTED = "IN (SELECT value FROM json_each(?))";
@@ -256,34 +261,63 @@ interface End {
 /** Visible messages among which all matches are, as distinct ids in descending order. */
 function* candidates(context: ReadContext, search: Search, end: End): Generator<number> {
   const { db, meta } = context;
-  const { query, tags, fromId } = search;
   // Long terms are rare, and a segment without one needs no further lookup.
   const lengthOf = ([first]: Lookup[]) => first?.term.length ?? 0;
-  const words = query.phrases.flatMap(lookupsOf).sort((x, y) => lengthOf(y) - lengthOf(x));
-  const lookups = [...words.slice(0, WORDS_ASKED_MAX), ...tags.map((tag) => [tag])];
+  const words = search.query.phrases
+    .flatMap(lookupsOf)
+    .sort((x, y) => lengthOf(y) - lengthOf(x))
+    .slice(0, WORDS_ASKED_MAX);
+  const lookups = [...words, ...search.tags.map((tag) => [tag])];
   const sift = sieve(context, search, end);
-  let { beforeId } = search;
+  let { fromId, beforeId } = search;
   const isIndexed = meta.searchFollowed === followedTo(meta.appliedIndex);
-  let few: Float64Array | undefined;
+  let skip = (id: number): number => id;
   for (let asked = 0; isIndexed; asked += 1) {
-    if (asked === SEGMENTS_BEFORE_SKIPPING) few = fewIds(context, search);
-    if (few !== undefined) {
-      few = few.subarray(0, few.findLastIndex((id) => id < beforeId) + 1);
-      beforeId = (few.at(-1) ?? 0) + 1;
+    if (asked === SEGMENTS_BEFORE_SKIPPING) {
+      ({ fromId, skip } = shortcuts(context, search, words, beforeId));
     }
+    beforeId = skip(beforeId);
     const [firstId = 0, lastId = 0] = db.get(SEGMENTS, beforeId - 1) ?? [];
     if (lastId < fromId || beforeId <= fromId) break;
-    if (asked === SEGMENTS_MAX) end.beforeId = beforeId;
-    else if (lastId + 1 < beforeId) yield* sift(lastId + 1, beforeId);
+    if (lastId + 1 < beforeId) yield* sift(lastId + 1, beforeId);
     if (end.beforeId > 0) return;
     beforeId = Math.min(beforeId, lastId + 1);
-    const ids = matchesIn(db, [firstId, lastId], lookups);
+    const ids = matchesIn(db, firstId * BUCKETS, [firstId, lastId], lookups);
     if (ids === undefined) yield* sift(Math.max(firstId, fromId), beforeId);
     else yield* ids.filter((id) => id >= fromId && id < beforeId);
     if (end.beforeId > 0) return;
     beforeId = Math.min(beforeId, firstId);
   }
   yield* sift(fromId, beforeId);
+  if (end.beforeId === 0 && fromId > search.fromId) end.beforeId = fromId;
+}
+
+/**
+ * `skip` lowers a bound past ids that can't match. The page ends at `fromId`, before it could have
+ * asked too many segments. That id does not depend on where the words are, which may be hidden.
+ */
+function shortcuts(context: ReadContext, search: Search, words: Lookup[][], beforeId: number) {
+  const { db, meta } = context;
+  let few = fewIds(context, search);
+  const newestOfFew = (bound: number): number => {
+    if (few === undefined) return bound - 1;
+    few = few.subarray(0, few.findLastIndex((id) => id < bound) + 1);
+    return few.at(-1) ?? 0;
+  };
+  let endId = db.get(SEGMENT_BACK, beforeId, SEGMENTS_MAX) ?? 0;
+  if (few !== undefined) {
+    const fewId = few.filter((id) => id < beforeId).at(-SEGMENTS_MAX) ?? 0;
+    endId = Math.min(endId, db.get(SEGMENTS, fewId)?.[0] ?? 0);
+  }
+  const fromId = Math.max(search.fromId, endId);
+  const skipToWords = skipperOf(db, meta.searchIndexed, words);
+  const skip = (bound: number): number => {
+    for (let next = bound; ; bound = next) {
+      next = skipToWords(newestOfFew(bound) + 1, fromId);
+      if (next >= bound) return bound;
+    }
+  };
+  return { fromId, skip };
 }
 
 /** The ids of all messages in the rooms, or by the authors, ascending; undefined if many. */

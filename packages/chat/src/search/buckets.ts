@@ -1,0 +1,59 @@
+// The stored buckets of the full-text index. Each has a checksum, so damage hides no message.
+import { crc32 } from "node:zlib";
+import { type Connection, query } from "../sql/database.ts";
+import { contentHash } from "../sql/hash.ts";
+import { find, type Lookup } from "./postings.ts";
+
+/** The ids of the messages that a run of buckets is about. */
+export type Range = [firstId: number, lastId: number];
+
+const BUCKET = query<[number, Uint8Array]>(
+  "SELECT checksum, terms FROM search_buckets WHERE id = ?",
+);
+
+function checksumOf(id: number, lastId: number, terms: Uint8Array): number {
+  return crc32(terms, contentHash([id, lastId]) >>> 0);
+}
+
+/** Undefined if it is missing or damaged. */
+export function readBucket(db: Connection, id: number, lastId: number): Uint8Array | undefined {
+  const [checksum, terms] = db.get(BUCKET, id) ?? [];
+  return terms && checksum === checksumOf(id, lastId, terms) ? terms : undefined;
+}
+
+export function writeBucket(db: Connection, id: number, lastId: number, terms: Uint8Array): void {
+  db.run("REPLACE INTO search_buckets VALUES (?, ?, ?)", id, checksumOf(id, lastId, terms), terms);
+}
+
+/** From the first id up to, not including, the second. */
+export function deleteBuckets(db: Connection, fromId: number, beforeId: number): void {
+  db.run("DELETE FROM search_buckets WHERE id >= ? AND id < ?", fromId, beforeId);
+}
+
+/**
+ * The ids in the range that fit one lookup of each list, the newest first. Undefined if a bucket
+ * can't be read. The list that rules the range out is moved to the front, since it will probably
+ * rule out the next one too.
+ */
+export function matchesIn(
+  db: Connection,
+  firstBucketId: number,
+  [firstId, lastId]: Range,
+  lists: (readonly Lookup[])[],
+): number[] | undefined {
+  let matches: Set<number> | undefined;
+  for (const [at, lookups] of lists.entries()) {
+    const left = new Set<number>();
+    for (const lookup of lookups) {
+      const terms = readBucket(db, firstBucketId + lookup.bucket, lastId);
+      if (terms === undefined) return undefined;
+      find(terms, firstId, lookup, (id) => matches?.has(id) !== false && left.add(id));
+    }
+    if (left.size === 0) {
+      lists.unshift(...lists.splice(at, 1));
+      return [];
+    }
+    matches = left;
+  }
+  return matches && [...matches].sort((x, y) => y - x);
+}
