@@ -1,6 +1,7 @@
 // Ways to wait: for a time, for events, for one result.
 import { ParleyError } from "@parley/protocol";
 import type { Clock, Timer } from "./ports.ts";
+import { TIMING } from "./timing.ts";
 
 /** A timer that can be set again and again, and is pending at most once. */
 export class Alarm {
@@ -20,6 +21,16 @@ export class Alarm {
     this.#timer = this.#clock.after(delayMs, () => {
       this.#timer = undefined;
       action();
+    });
+  }
+
+  /** For a peer's deadline. A client that was stalled has answers to read before it may blame it. */
+  setPatiently(delayMs: number, action: () => void): void {
+    const dueMs = this.#clock.monotonicMs() + delayMs;
+    this.set(delayMs, () => {
+      const lateMs = this.#clock.monotonicMs() - dueMs;
+      if (lateMs < TIMING.stalledMs) action();
+      else this.set(TIMING.stalledMs, action);
     });
   }
 

@@ -31,7 +31,7 @@ const standbysOf = ({ cluster }: ClientWorld) =>
 
 test("a tab in use moves over its standby at once, without a dial, and gets a new one", async () => {
   const world = await worldOf();
-  await live(world, 14);
+  await live(world, 26);
   const [standby, ...more] = standbysOf(world);
   expect([standby?.hellos[0]?.token, more]).toEqual(["", []]);
   world.node(1).kill();
@@ -62,7 +62,7 @@ test("P11: nodes that take no standby are asked ever more rarely", async () => {
 
 test("a tab that stays hidden gives its standby up", async () => {
   const world = await worldOf();
-  await live(world, 14);
+  await live(world, 26);
   world.client.setHidden(true);
   await live(world, 590);
   expect(standbysOf(world)).toHaveLength(1);
@@ -72,7 +72,7 @@ test("a tab that stays hidden gives its standby up", async () => {
 
 test("P7: a standby that has died with the other link delays the move by 1.5 s", async () => {
   const world = await worldOf();
-  await live(world, 14);
+  await live(world, 26);
   for (const { node } of [world.node(1).session, ...standbysOf(world)]) node.mode = "stopped";
   world.client.probe();
   await world.clock.advance(500 + 1_500);

@@ -68,8 +68,9 @@ export class Standby implements LinkListener {
     if (link !== undefined && (isUseless || isIdle || this.#isSilent(link))) this.onEnd(link);
     if (this.#link !== undefined || !this.#isWanted || this.#alarm.isSet) return;
     // Those who have no node at all come first.
-    const spanMs = this.#connection.pace.takeoverMs * 2 ** this.#failures;
-    this.#alarm.set(spanMs + random.int(2 * spanMs), () => this.#dial());
+    const { lastTurnMs, takeoverMs } = this.#connection.pace;
+    const spanMs = takeoverMs * 2 ** this.#failures;
+    this.#alarm.set(Math.max(lastTurnMs, spanMs) + random.int(2 * spanMs), () => this.#dial());
   }
 
   close(): void {

@@ -204,14 +204,8 @@ export class Exchange {
   }
 
   #watch(delayMs: number): void {
-    if (this.#pending.size === 0 || this.#alarm.isSet) return;
-    const { clock } = this.#needs;
-    const dueMs = clock.monotonicMs() + delayMs;
-    this.#alarm.set(delayMs, () => {
-      // A client that was stalled has answers to read before it may blame its node.
-      if (clock.monotonicMs() - dueMs < TIMING.stalledMs) this.#check();
-      else this.#alarm.set(TIMING.stalledMs, this.#check);
-    });
+    if (this.#pending.size > 0 && !this.#alarm.isSet)
+      this.#alarm.setPatiently(delayMs, this.#check);
   }
 
   readonly #check = (): void => {

@@ -44,7 +44,8 @@ export function webSocketTransport(options: WebSocketTransportOptions = {}): Tra
       else early.push(frame);
     };
     const close = () => {
-      life.abort();
+      // Without a reason, it would build an error with a stack.
+      life.abort("closed");
       // On a dead network the closing handshake is slow, so nothing waits for it.
       socket?.close();
     };
