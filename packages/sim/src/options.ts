@@ -262,10 +262,15 @@ function drawWitnesses(
   return { witnesses, isSpareWitness: random.chance(0.3) };
 }
 
-/** In some worlds, a handful of clients count as a crowd, and take turns to leave a node. */
+/**
+ * In some worlds, a handful of clients count as a crowd, and take turns to leave a node. In a third
+ * of those, every frame counts as late, so the nodes shed load.
+ */
 function drawCrowding(seed: number): Partial<NodeTuning> {
-  const isCrowded = new Prng(seed).branch("crowding").chance(0.3);
-  return isCrowded ? { sessionsMovingAtOnce: 0, takeoverMsPerSession: 400 } : {};
+  const random = new Prng(seed).branch("crowding");
+  if (!random.chance(0.3)) return {};
+  const crowd = { sessionsMovingAtOnce: 0, takeoverMsPerSession: 400 };
+  return random.chance(1 / 3) ? { ...crowd, takeoverMsPerSession: 1_500, framesLateMs: 0 } : crowd;
 }
 
 /** In some worlds, sign-ins in use are renewed all the time, and reach their cap within the run. */

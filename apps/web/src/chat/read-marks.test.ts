@@ -63,6 +63,20 @@ test("what could not be told is told again until it is", async () => {
   expect(told).toEqual(["7:0:9", "7:0:9", "7:0:9"]);
 });
 
+test("a slow node gets one mark at a time, and a pause of twice its delay", async () => {
+  const told: number[] = [];
+  const call = (_: string, { seq }: { seq: number }) => {
+    told.push(seq);
+    return new Promise((resolve) => setTimeout(resolve, 3_000, {}));
+  };
+  const marks = new ReadMarks({ call } as unknown as ParleyClient);
+  for (let seq = 1; seq <= 10; seq += 1) {
+    marks.seen(7, seq);
+    await vi.advanceTimersByTimeAsync(1_000);
+  }
+  expect(told).toEqual([1, 9]);
+});
+
 test("a page that is closed tells no more", async () => {
   const { marks, told } = marksOf(() => false);
   marks.seen(7, 9);

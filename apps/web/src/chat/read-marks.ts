@@ -4,6 +4,8 @@ import type { Event, ParleyClient, Room } from "@parley/client/browser";
 import { Store } from "./store.ts";
 
 const PAUSE_MS = 2_000;
+/** A slow answer tells of a busy node, which then gets a pause of twice that time, up to this. */
+const PAUSE_MS_MAX = 10_000;
 
 interface Mark {
   readonly roomId: number;
@@ -124,11 +126,8 @@ export class ReadMarks extends Store {
   #tell(mark: Mark): Promise<void> {
     const { roomId, threadRootSeq, wanted: seq } = mark;
     mark.asked = seq;
-    clearTimeout(mark.timer);
-    mark.timer = setTimeout(() => {
-      mark.timer = undefined;
-      if (mark.wanted > mark.told) void this.#tell(mark);
-    }, PAUSE_MS);
+    const askedAtMs = performance.now();
+    this.#pause(mark, PAUSE_MS_MAX);
     const telling = this.#client.call("markRead", { roomId, seq, threadRootSeq });
     const told = telling.then(({ readSeq }) => {
       mark.told = Math.max(mark.told, Math.min(seq, mark.wanted));
@@ -136,8 +135,22 @@ export class ReadMarks extends Store {
       if (mark.end <= seq && mark.end > readSeq) mark.end = readSeq;
     });
     // The timer retries.
-    told.catch(() => {});
+    void told
+      .catch(() => {})
+      .then(() => {
+        const tookMs = performance.now() - askedAtMs;
+        this.#pause(mark, Math.min(Math.max(PAUSE_MS - tookMs, 2 * tookMs), PAUSE_MS_MAX));
+      });
     return told;
+  }
+
+  #pause(mark: Mark, ms: number): void {
+    clearTimeout(mark.timer);
+    if (this.#marks.get(keyOf(mark.roomId, mark.threadRootSeq)) !== mark) return;
+    mark.timer = setTimeout(() => {
+      mark.timer = undefined;
+      if (mark.wanted > mark.told) void this.#tell(mark);
+    }, ms);
   }
 }
 

@@ -95,21 +95,22 @@ export class ChatService {
     this.bots = new BotGateway(this.#dispatcher, this.#apps, clock, () =>
       this.#refuseWhenClosing(),
     );
-    this.#receipts = new ReadReceipts({ replica, clock, fanOut: this.#fanOut });
     this.#expiries = new Expiries(parts);
-    const flushScheduler = new FlushScheduler(clock);
-    this.#registry = new SessionRegistry(clock, flushScheduler, tuning, () => replica.positions());
+    const flushScheduler = new FlushScheduler(clock, tuning.framesLateMs);
+    const registry = new SessionRegistry(clock, flushScheduler, tuning, () => replica.positions());
+    this.#registry = registry;
+    this.#receipts = new ReadReceipts({ replica, clock, fanOut: this.#fanOut, registry });
     this.#sessionParts = {
       ...parts,
       flushScheduler,
-      markBatches: new MarkBatches(clock),
+      markBatches: new MarkBatches(clock, registry),
       fanOut: this.#fanOut,
       dispatcher: this.#dispatcher,
       reads: this.#reads,
       presence: new Presence(replica, clock),
       presenceWatch: new PresenceWatch(replica, clock),
-      typing: new Typing({ replica, clock, fanOut: this.#fanOut }),
-      registry: this.#registry,
+      typing: new Typing({ replica, clock, fanOut: this.#fanOut, registry }),
+      registry,
     };
     const tellView = () => this.#registry.viewChanged(() => replica.view());
     replica.onApplied(this.#fanOut);

@@ -20,6 +20,8 @@ export const DEFAULT_TUNING = {
   sessionsMovingAtOnce: 100,
   /** and each further one is given at least so long. Most of its cost is the TLS handshake. */
   takeoverMsPerSession: 5,
+  /** A node whose crowd has waited so long for frames is overloaded. */
+  framesLateMs: 250,
   /** A fixed lifetime of sign-ins. 0 = use prolongs them, as the next three say. */
   tokenTtlMs: 0,
   /** A sign-in ends when it was not used for so long, */

@@ -2,6 +2,7 @@
 // the loop to others (P11). A frame costs both ends more than the events in it. So after events
 // have gone to many connections, the next ones gather for a moment. Replies and the events of small
 // rooms neither gather, nor queue behind those many.
+import { DEFAULT_TUNING } from "./config.ts";
 import type { Clock } from "./ports.ts";
 
 const SLICE_MS = 4;
@@ -12,6 +13,9 @@ export const PAUSE_MS_MAX = 150;
 /** `frameMs` is a moving average over about so many frames. */
 const FRAMES_AVERAGED = 4_096;
 
+/** The node counts as behind for so long after frames were late. */
+const BEHIND_FOR_MS = 1_000;
+
 export interface Flushable {
   flush(): void;
 }
@@ -20,14 +24,23 @@ export class FlushScheduler {
   /** How long a frame takes to write. It shows how slow or busy the machine is. */
   frameMs = 0;
   readonly #clock: Clock;
+  readonly #lateMs: number;
   readonly #urgent = new Set<Flushable>();
   readonly #bulk = new Set<Flushable>();
   readonly #gathering = new Set<Flushable>();
   #isScheduled = false;
   #isPaused = false;
+  /** Undefined while nothing waits, other than for the end of a pause. */
+  #waitingSinceMs: number | undefined;
+  #behindUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, lateMs = DEFAULT_TUNING.framesLateMs) {
     this.#clock = clock;
+    this.#lateMs = lateMs;
+  }
+
+  get isBehind(): boolean {
+    return this.#clock.monotonicMs() < this.#behindUntilMs;
   }
 
   /** Flushes `item` at the end of the turn, once however often it is called. */
@@ -59,6 +72,10 @@ export class FlushScheduler {
     if (!this.#isPaused && this.#gathering.size > 0) this.#release();
     this.#slice(this.#urgent);
     this.#slice(this.#bulk);
+    if (this.#waitingSinceMs === undefined) return;
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs - this.#waitingSinceMs >= this.#lateMs) this.#behindUntilMs = nowMs + BEHIND_FOR_MS;
+    if (this.#urgent.size + this.#bulk.size === 0) this.#waitingSinceMs = undefined;
   }
 
   #slice(items: Set<Flushable>): void {
@@ -96,6 +113,7 @@ export class FlushScheduler {
   }
 
   #schedule(): void {
+    this.#waitingSinceMs ??= this.#clock.monotonicMs();
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     this.#clock.after(0, () => {

@@ -10,11 +10,13 @@ import type { Replica } from "./replica.ts";
 
 /** Rooms with untold positions. Beyond this, the quietest are dropped. */
 const ROOMS_MAX = 5_000;
+const OVERLOADED_GAP_MS = 4 * LIMITS.receiptsGapMs;
 
 export interface ReadReceiptsParts {
   readonly replica: Pick<Replica, "accessCache">;
   readonly clock: Clock;
   readonly fanOut: Pick<FanOut, "isIdle" | "liveIn" | "liveCount">;
+  readonly registry: { readonly isOverloaded: boolean };
 }
 
 export class ReadReceipts {
@@ -45,7 +47,9 @@ export class ReadReceipts {
   }
 
   #arm(): void {
-    this.#timer ??= this.#parts.clock.after(LIMITS.receiptsGapMs, () => {
+    if (this.#timer !== undefined) return;
+    const gapMs = this.#parts.registry.isOverloaded ? OVERLOADED_GAP_MS : LIMITS.receiptsGapMs;
+    this.#timer = this.#parts.clock.after(gapMs, () => {
       this.#timer = undefined;
       // While events wait, the subscribers have not been told yet who has come and gone.
       if (!this.#parts.fanOut.isIdle) this.#arm();

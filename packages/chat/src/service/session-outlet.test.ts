@@ -2,7 +2,7 @@ import { type Focus, LIMITS, RoomVisibility } from "@parley/protocol";
 import { VirtualClock } from "@parley/sim";
 import { expect, test, vi } from "vitest";
 import { type TestClient, World } from "../../test/support/server-world.ts";
-import { FlushScheduler } from "./flush-scheduler.ts";
+import { FlushScheduler, PAUSE_MS_MAX } from "./flush-scheduler.ts";
 import { HELD_MS_MAX } from "./mark-batches.ts";
 import { SessionRegistry } from "./session-registry.ts";
 
@@ -190,6 +190,51 @@ test("read marks are proposed together, before their session's next write, and a
   expect(await proposed(10)).toEqual(["markRead"]);
   expect(await proposed(HELD_MS_MAX)).toEqual(["markRead", "markRead"]);
 });
+
+test.each([
+  { crowd: 1_000, meanwhile: { typists: 0, receipts: 0, marks: 0 } },
+  { crowd: 0, meanwhile: { typists: 1, receipts: 1, marks: 1 } },
+])(
+  "with a crowd of $crowd, a node that is behind passes on $meanwhile",
+  async ({ crowd, meanwhile }) => {
+    const { world, newRoom, arrive, say, forget } = await office();
+    const roomId = await newRoom("ours");
+    const [ann, bob] = [await arrive([roomId], {}), await arrive([roomId], { roomIds: [roomId] })];
+    await say(roomId);
+    for (let count = 0; count < crowd; count += 1) world.connect().hello();
+    await forget(bob);
+    await world.clock.advance(2_000 - (world.clock.wallMs() % 2_000));
+    const marks = () => world.log.proposed.filter(({ op }) => op?.$case === "markRead").length;
+    const count = (kind: "typists" | "readReceipts") =>
+      bob.frames.flatMap((one) => one[kind]).length;
+    const seen = () => ({
+      typists: count("typists"),
+      receipts: count("readReceipts"),
+      marks: marks(),
+    });
+    // Each turn of the node's loop takes 300 ms.
+    const [punctualMs, lag] = [world.clock.monotonicMs.bind(world.clock), { ms: 0 }];
+    vi.spyOn(world.clock, "monotonicMs").mockImplementation(() => punctualMs() + lag.ms);
+    const lagFor = async (ms: number) => {
+      for (let pastMs = 0; pastMs < ms; pastMs += 100) {
+        ann.frame(focusOf({ positions: true }));
+        lag.ms += 300;
+        await world.clock.advance(100);
+      }
+    };
+    await lagFor(100);
+    ann.frame({ typing: { roomId }, requests: [ann.request("markRead", { roomId, seq: 1 })] });
+    await lagFor(1_500);
+    expect(seen()).toEqual(meanwhile);
+    await lagFor(2_000);
+    expect(seen()).toEqual({ ...meanwhile, marks: 1 });
+    await say(roomId);
+    await world.clock.advance(PAUSE_MS_MAX);
+    expect(bob.frames.flatMap(({ events }) => events)).toHaveLength(1);
+    await world.clock.advance(4_000);
+    expect(seen()).toEqual({ typists: meanwhile.typists, receipts: 1, marks: 1 });
+  },
+);
 
 test("a read mark's answer and its event share a frame", async () => {
   const { newRoom, arrive, say, forget } = await office();

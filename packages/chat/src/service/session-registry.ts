@@ -85,6 +85,11 @@ export class SessionRegistry {
     return waiting > 0 ? Math.ceil(waiting * eachMs) : undefined;
   }
 
+  /** A crowd's deliveries are late. Then typing, receipts and read marks give way to them. */
+  get isOverloaded(): boolean {
+    return this.#flushScheduler.isBehind && this.takeoverMs !== undefined;
+  }
+
   /** As in a `GoAway`. */
   isTurnOf(session: Session): boolean {
     return this.#called.has(session);

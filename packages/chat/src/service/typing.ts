@@ -16,6 +16,7 @@ export interface TypingParts {
   readonly replica: Pick<Replica, "accessCache" | "tellTyping" | "onTyping">;
   readonly clock: Clock;
   readonly fanOut: Pick<FanOut, "isIdle" | "liveIn">;
+  readonly registry: { readonly isOverloaded: boolean };
 }
 
 export class Typing {
@@ -55,7 +56,8 @@ export class Typing {
 
   /** Returns whether it was told. */
   #tell(roomId: number, accountId: number, nowMs: number, threadRootSeq?: number): boolean {
-    const { replica, clock, fanOut } = this.#parts;
+    const { replica, clock, fanOut, registry } = this.#parts;
+    if (registry.isOverloaded) return false;
     const { accessCache } = replica;
     const member = accessCache.membership(roomId, accountId);
     if (member === undefined || clock.wallMs() < member.writeForbiddenUntilMs) return false;
