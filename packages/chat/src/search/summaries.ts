@@ -13,15 +13,17 @@ const BLOCKS = 32;
 const BLOCK_REVISIONS = SPAN_REVISIONS / BLOCKS;
 /** The newest segment is built again as it grows, so a span is closed only this far behind it. */
 const OPEN_REVISIONS = 8_192;
-/** The buckets that one slice reads. A span with more segments than this gets no summary (P11). */
-const SLICE_BUCKETS = 512;
+/** A slice ends once it has read so many buckets, which takes a few milliseconds. */
+const SLICE_BUCKETS = 64;
+/** A span with more segments, which only long texts fill, gets no summary (P11). */
+const SEGMENTS_MAX = 512;
 /** Tags are left out, since the tables have indexes by room and by author. */
 const TAG_START = Buffer.from("§").toString("latin1");
 
 const SEGMENTS_OF = query<Range>(
   `SELECT first_id, last_id FROM search_segments WHERE first_id <= ?2
    AND first_id >= (SELECT max(first_id) FROM search_segments WHERE first_id <= max(?1, 1))
-   ORDER BY first_id LIMIT ${SLICE_BUCKETS + 1}`,
+   ORDER BY first_id LIMIT ${SEGMENTS_MAX + 1}`,
 );
 const BUCKET_IDS = scalar("SELECT id FROM search_buckets WHERE id >= ? AND id < ?");
 
@@ -31,12 +33,17 @@ const rangeOf = (span: number): Range => [span * SPAN_REVISIONS, (span + 1) * SP
 const firstBucketOf = (span: number): number => -(span + 1) * BUCKETS;
 
 /**
- * Returns a function that lowers a bound past the blocks that lack one of the words. Call it with
- * descending bounds. Summaries beyond `indexedId` are left over from a stale index.
+ * Returns a function that lowers a bound past the blocks that lack one of the words, down to
+ * `fromId`. Summaries beyond `indexedId` are left over from a stale index.
  */
-export function skipperOf(db: Connection, indexedId: number, words: (readonly Lookup[])[]) {
+export function skipperOf(
+  db: Connection,
+  indexedId: number,
+  words: (readonly Lookup[])[],
+  fromId: number,
+) {
   let known: { span: number; blockEnds: number[] | undefined } | undefined;
-  return (beforeId: number, fromId: number): number => {
+  return (beforeId: number): number => {
     for (let span = spanOf(beforeId - 1); span >= spanOf(fromId); span -= 1) {
       const range = rangeOf(span);
       const id = Math.min(beforeId - 1, range[1]);
@@ -95,12 +102,12 @@ export class Summaries {
     const [range, firstBucket] = [rangeOf(span), firstBucketOf(span)];
     const stored = new Set(this.#db.all(BUCKET_IDS, firstBucket, firstBucket + BUCKETS));
     const segments = this.#db.all(SEGMENTS_OF, ...range);
-    const isFit = segments.length <= SLICE_BUCKETS && cover(segments, range);
+    const isFit = segments.length <= SEGMENTS_MAX && cover(segments, range);
     let left = SLICE_BUCKETS;
     for (let bucket = 0; isFit && bucket < BUCKETS; bucket += 1) {
       if (stored.has(firstBucket + bucket)) continue;
+      if (left <= 0) return;
       left -= segments.length;
-      if (left < 0) return;
       const terms = this.#summarize(segments, bucket, range);
       if (terms) writeBucket(this.#db, firstBucket + bucket, range[1], terms);
       else break;

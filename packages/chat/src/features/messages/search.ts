@@ -37,8 +37,8 @@ const CHARACTERS_MAX = 1024 * 1024;
 const SEGMENTS_MAX = 8_192;
 const WORDS_ASKED_MAX = 8;
 /**
- * If so many segments have not filled the page, those without the words are skipped. So are those
- * without a message of the rooms or the authors, if these have no more messages than this.
+ * If so many segments have not filled the page, and the rooms or the authors have no more messages
+ * than this, only the segments that hold one of those are asked. Otherwise, those with the words.
  */
 const SEGMENTS_BEFORE_SKIPPING = 32;
 const FEW_MESSAGES_MAX = 32_768;
@@ -279,7 +279,8 @@ function* candidates(context: ReadContext, search: Search, end: End): Generator<
     beforeId = skip(beforeId);
     const [firstId = 0, lastId = 0] = db.get(SEGMENTS, beforeId - 1) ?? [];
     if (lastId < fromId || beforeId <= fromId) break;
-    if (lastId + 1 < beforeId) yield* sift(lastId + 1, beforeId);
+    if (asked > SEGMENTS_BEFORE_SKIPPING + SEGMENTS_MAX) end.beforeId = beforeId;
+    else if (lastId + 1 < beforeId) yield* sift(lastId + 1, beforeId);
     if (end.beforeId > 0) return;
     beforeId = Math.min(beforeId, lastId + 1);
     const ids = matchesIn(db, firstId * BUCKETS, [firstId, lastId], lookups);
@@ -298,26 +299,17 @@ function* candidates(context: ReadContext, search: Search, end: End): Generator<
  */
 function shortcuts(context: ReadContext, search: Search, words: Lookup[][], beforeId: number) {
   const { db, meta } = context;
-  let few = fewIds(context, search);
-  const newestOfFew = (bound: number): number => {
-    if (few === undefined) return bound - 1;
-    few = few.subarray(0, few.findLastIndex((id) => id < bound) + 1);
-    return few.at(-1) ?? 0;
-  };
-  let endId = db.get(SEGMENT_BACK, beforeId, SEGMENTS_MAX) ?? 0;
-  if (few !== undefined) {
-    const fewId = few.filter((id) => id < beforeId).at(-SEGMENTS_MAX) ?? 0;
-    endId = Math.min(endId, db.get(SEGMENTS, fewId)?.[0] ?? 0);
+  const all = fewIds(context, search);
+  if (all === undefined) {
+    const fromId = Math.max(search.fromId, db.get(SEGMENT_BACK, beforeId, SEGMENTS_MAX) ?? 0);
+    return { fromId, skip: skipperOf(db, meta.searchIndexed, words, fromId) };
   }
-  const fromId = Math.max(search.fromId, endId);
-  const skipToWords = skipperOf(db, meta.searchIndexed, words);
+  let few = all;
   const skip = (bound: number): number => {
-    for (let next = bound; ; bound = next) {
-      next = skipToWords(newestOfFew(bound) + 1, fromId);
-      if (next >= bound) return bound;
-    }
+    few = few.subarray(0, few.findLastIndex((id) => id < bound) + 1);
+    return (few.at(-1) ?? 0) + 1;
   };
-  return { fromId, skip };
+  return { fromId: search.fromId, skip };
 }
 
 /** The ids of all messages in the rooms, or by the authors, ascending; undefined if many. */
