@@ -102,26 +102,36 @@ async function jump(page: Page, at: number, times: Times): Promise<void> {
   times.note("Ctrl-K among 1,000 rooms: Enter → the room", 50, there);
 }
 
+/** The first frame with a screen full of rooms, and the first with all of them. */
+type Shown = { screenMs?: number; allMs?: number };
+const ROOMS_ON_SCREEN = 30;
+
 /**
- * From the next load, notes in `window.shownMs` the first frame with all rooms. A watch that begins
- * after the load would first have to wait its turn behind the page's long tasks.
+ * From the next load, notes `Shown` in `window`. A watch that begins after the load would first
+ * have to wait its turn behind the page's long tasks.
  */
 async function watchSidebar(page: Page): Promise<void> {
-  await page.addInitScript((rooms) => {
+  const sizes = { screen: ROOMS_ON_SCREEN, all: ROOMS };
+  await page.addInitScript(({ screen, all }) => {
+    const shown = window as Shown;
     const look = () => {
-      if (document.querySelectorAll(".sidebar a.room").length < rooms) requestAnimationFrame(look);
-      else Object.assign(window, { shownMs: performance.now() });
+      const count = document.querySelectorAll(".sidebar a.room").length;
+      if (count >= screen) shown.screenMs ??= performance.now();
+      if (count >= all) shown.allMs = performance.now();
+      else requestAnimationFrame(look);
     };
     if (location.protocol !== "about:") look();
-  }, ROOMS);
+  }, sizes);
 }
 
 /** Also waits for the badges, unless `unread` is 0. */
 async function comeBack(page: Page, home: string, times: Times, unread: number): Promise<void> {
   const before = performance.now();
   await page.goto(home);
-  const shownMs = await page.waitForFunction(() => (window as { shownMs?: number }).shownMs);
-  times.note("back after a long time → the sidebar", 1_000, Number(await shownMs.jsonValue()));
+  const allMs = await page.waitForFunction(() => (window as Shown).allMs);
+  const screenMs = await page.evaluate(() => (window as Shown).screenMs);
+  times.note("back after a long time → the sidebar on screen", 1_000, Number(screenMs));
+  times.note("back after a long time → all its 1,000 rows", 2_000, Number(await allMs.jsonValue()));
   if (unread === 0) return;
   await until(async () => (await page.locator(".sidebar .badge").count()) >= ROOMS - 1, "counts");
   times.note(

@@ -65,9 +65,9 @@ function countsBeyond(list: HTMLElement): [number, number] {
   let [above, below] = [0, 0];
   if (height === 0) return [above, below];
   // The rows of a group are equally high. Measuring one would make the browser lay out its group.
-  for (const group of list.querySelectorAll(".room-group")) {
+  for (const group of list.querySelectorAll<HTMLElement>(".room-group")) {
     const box = group.getBoundingClientRect();
-    const count = group.childElementCount;
+    const count = Number(group.dataset.rows);
     const rowsIn = (px: number) =>
       Math.max(0, Math.min(count, Math.round((px * count) / box.height)));
     above += rowsIn(top - box.top);

@@ -1,6 +1,6 @@
 // The rows of one list of rooms, and the one menu that they share.
 import type { Room } from "@parley/client/browser";
-import { useCallback, useState, useSyncExternalStore } from "react";
+import { useCallback, useDeferredValue, useState, useSyncExternalStore } from "react";
 import { draftedRooms } from "../../chat/local-storage.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { type Run, useIsOnScreen, useIsPhone } from "../../ui/hooks.ts";
@@ -12,6 +12,8 @@ const RowMenu = lazyPart(async () => (await import("./menus.tsx")).RowMenu);
 
 /** The browser lays out only the groups that are visible. React renders only those that change. */
 const GROUP_SIZE = 32;
+/** So many fill the tallest screen. The others get their rows after the first frame. */
+const FIRST_GROUPS = 2;
 
 interface RowsProps extends Pick<RoomLinkProps, "hasWords" | "onMenu"> {
   readonly rooms: readonly Room[];
@@ -32,7 +34,7 @@ export function Rows({ rooms, openRoomId, ...rest }: RowsProps) {
           key={at}
           rooms={group}
           openRoomId={group.some(({ id }) => id === openRoomId) ? openRoomId : 0}
-          isFirst={at === 0}
+          at={at}
           rowRem={rest.hasWords ? 3.5 : isPhone ? 2.75 : 2}
           {...rest}
         />
@@ -42,38 +44,45 @@ export function Rows({ rooms, openRoomId, ...rest }: RowsProps) {
 }
 
 interface GroupProps extends RowsProps {
-  readonly isFirst: boolean;
+  readonly at: number;
   readonly rowRem: number;
 }
 
 const Group = memo(function Group(props: GroupProps) {
-  const { rooms, openRoomId, isFirst, rowRem, hasWords, onMenu } = props;
+  const { rooms, openRoomId, at, rowRem, hasWords, onMenu } = props;
   const { scope } = useChat();
   const hasDraft = ({ id }: Room) => id !== openRoomId && draftedRooms.has(scope, id);
   useSyncExternalStore(draftedRooms.subscribe, () => rooms.map(hasDraft).join());
   // A row's button is nearly half of its elements, so it waits until the group shows. Then it
   // stays, because it may have the focus.
   const { ref, isOnScreen } = useIsOnScreen<HTMLDivElement>();
-  const [hasOptions, setHasOptions] = useState(isFirst);
+  const [hasOptions, setHasOptions] = useState(at === 0);
   if (isOnScreen && !hasOptions) setHasOptions(true);
+  const hasRows = useDeferredValue(true, at < FIRST_GROUPS || openRoomId !== 0);
+  const height = `${rowRem * rooms.length}rem`;
   return (
     <div
       ref={ref}
       role="none"
       className="room-group"
-      style={{ containIntrinsicBlockSize: `auto ${rowRem * rooms.length}rem` }}
+      data-rows={rooms.length}
+      style={{
+        containIntrinsicBlockSize: `auto ${height}`,
+        blockSize: hasRows ? undefined : height,
+      }}
     >
-      {rooms.map((room) => (
-        <RoomLink
-          key={room.id}
-          room={room}
-          isOpen={room.id === openRoomId}
-          hasDraft={hasDraft(room)}
-          hasOptions={hasOptions}
-          hasWords={hasWords}
-          onMenu={onMenu}
-        />
-      ))}
+      {hasRows &&
+        rooms.map((room) => (
+          <RoomLink
+            key={room.id}
+            room={room}
+            isOpen={room.id === openRoomId}
+            hasDraft={hasDraft(room)}
+            hasOptions={hasOptions}
+            hasWords={hasWords}
+            onMenu={onMenu}
+          />
+        ))}
     </div>
   );
 }, areAlike);
