@@ -40,7 +40,7 @@ const FLAGS = {
   seconds: { type: "string" },
   failovers: { type: "string", default: "20" },
   people: { type: "string", default: "2000" },
-  sizes: { type: "string", default: "200,2000,4000" },
+  sizes: { type: "string", default: "200,1000,4000" },
   sessions: { type: "string", default: "1000" },
   messages: { type: "string", default: "10000000" },
 } as const;
@@ -50,7 +50,7 @@ export function readOptions(parts: readonly string[]): Options {
   try {
     return parse(parts);
   } catch (cause) {
-    console.error(`${(cause as Error).message}\nThe options are listed in docs/performance.md.`);
+    console.error(`${(cause as Error).message}\nThe options are listed in bench/README.md.`);
     process.exit(2);
   }
 }

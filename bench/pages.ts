@@ -1,4 +1,4 @@
-// The generated parts of the pages under docs/.
+// The generated parts of the manual's pages, and of this folder's README.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -6,16 +6,29 @@ import { type Plot, svgOf } from "./plot.ts";
 
 export const ROOT = fileURLToPath(new URL("..", import.meta.url));
 
-export type Page = "performance" | "scaling" | "operating/two-hundred-people";
+const PAGES = {
+  performance: "docs/performance.md",
+  scaling: "docs/scaling.md",
+  team: "docs/operating/two-hundred-people.md",
+  developers: "bench/README.md",
+} as const;
+export type Page = keyof typeof PAGES;
+
+const read = (page: Page): string => readFileSync(join(ROOT, PAGES[page]), "utf8");
+
+/** The manual has the tables that its readers need. */
+export function pageOf(section: string): Page {
+  return read("performance").includes(`<!-- ${section} -->`) ? "performance" : "developers";
+}
 
 /** Replaces the text between `<!-- section -->` and `<!-- /section -->`. */
 export function writeSection(page: Page, section: string, markdown: string): void {
-  const path = join(ROOT, `docs/${page}.md`);
-  const text = readFileSync(path, "utf8");
+  const text = read(page);
   const opening = `<!-- ${section} -->`;
   const [from, to] = [text.indexOf(opening), text.indexOf(`<!-- /${section} -->`)];
-  if (from < 0 || to < from) throw new Error(`${path} has no markers for "${section}"`);
-  writeFileSync(path, `${text.slice(0, from)}${opening}\n\n${markdown}\n\n${text.slice(to)}`);
+  if (from < 0 || to < from) throw new Error(`${PAGES[page]} has no markers for "${section}"`);
+  const written = `${text.slice(0, from)}${opening}\n\n${markdown}\n\n${text.slice(to)}`;
+  writeFileSync(join(ROOT, PAGES[page]), written);
 }
 
 /** How a table was measured. */
@@ -25,9 +38,9 @@ export interface Run {
   readonly occasion: string;
 }
 
-/** Notes a run in performance.md. Each machine is named once. Tables of one run share a line. */
-export function writeRun(section: string, run: Run): void {
-  const text = readFileSync(join(ROOT, "docs/performance.md"), "utf8");
+/** Notes a run on a page. Each machine is named once. Tables of one run share a line. */
+export function writeRun(page: Page, section: string, run: Run): void {
+  const text = read(page);
   const list = text.slice(text.indexOf("<!-- runs -->"), text.indexOf("<!-- /runs -->"));
   const runs = new Map<string, Run>();
   for (const [, machine = "", lines = ""] of list.matchAll(/^On (.*):\n\n((?:- .*\n)+)/gm)) {
@@ -42,7 +55,7 @@ export function writeRun(section: string, run: Run): void {
     );
     return `On ${machine}:\n\n${lines.join("\n")}`;
   });
-  writeSection("performance", "runs", blocks.join("\n\n"));
+  writeSection(page, "runs", blocks.join("\n\n"));
 }
 
 /** Each page has one plot, which bears its name. */

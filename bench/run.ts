@@ -1,10 +1,10 @@
 // `npm run bench`: measures Parley and its peers, part by part, and writes what it finds into
-// docs/performance.md. That page lists the options.
+// docs/performance.md and bench/README.md. The latter lists the options.
 import { execFileSync } from "node:child_process";
 import { cpus, totalmem, type } from "node:os";
 import { join } from "node:path";
 import { readOptions } from "./options.ts";
-import { ROOT, type Run, writePlot, writeRun, writeSection } from "./pages.ts";
+import { pageOf, ROOT, type Run, writePlot, writeRun, writeSection } from "./pages.ts";
 import { crowd } from "./parts/crowd.ts";
 import { cable, failover } from "./parts/failover.ts";
 import { fanout } from "./parts/fanout.ts";
@@ -68,14 +68,14 @@ process.exit();
 
 function publish({ sections, plot, points }: Report): void {
   for (const [section, markdown] of Object.entries(sections)) {
-    writeSection("performance", section, markdown);
-    writeRun(section, thisRun());
+    writeSection(pageOf(section), section, markdown);
+    writeRun(pageOf(section), section, thisRun());
   }
   if (plot !== undefined) writePlot("performance", plot);
   if (points === undefined) return;
   savePoints(points);
   writeScaling();
-  writeRun("growth", thisRun());
+  writeRun("performance", "growth", thisRun());
 }
 
 /** Noted for each table, because parts can run on different days. */

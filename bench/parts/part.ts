@@ -6,7 +6,7 @@ import type { Point } from "../scaling/points.ts";
 export type Part = (options: Options) => Promise<Report>;
 
 export interface Report {
-  /** Markdown, by the name of its markers in docs/performance.md. */
+  /** Markdown, by the name of its markers in docs/performance.md or bench/README.md. */
   readonly sections: Readonly<Record<string, string>>;
   readonly plot?: Plot;
   /** For the model of growth. */

@@ -20,7 +20,7 @@ export function writeScaling(): void {
   writeSection("scaling", "capacity", capacityTable(model));
   writePlot("scaling", plotOf(points, model));
   const team = points.find(({ people }) => people === TEAM);
-  if (team) writeSection("operating/two-hundred-people", "team", teamTable(team));
+  if (team) writeSection("team", "team", teamTable(team));
 }
 
 export function pointsTable(points: readonly Point[], model?: Model): string {
