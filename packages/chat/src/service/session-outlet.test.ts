@@ -206,7 +206,7 @@ test.each([
     await world.clock.advance(2_000 - (world.clock.wallMs() % 2_000));
     const marks = () => world.log.proposed.filter(({ op }) => op?.$case === "markRead").length;
     const count = (kind: "typists" | "readReceipts") =>
-      bob.frames.flatMap((one) => one[kind]).length;
+      bob.frames.flatMap((one): unknown[] => one[kind]).length;
     const seen = () => ({
       typists: count("typists"),
       receipts: count("readReceipts"),
