@@ -175,7 +175,7 @@ const EXTRA_IMPORTS = {
   "packages/chat/src/service/": ["@parley/cluster"],
   "packages/chat/src/features/files/pictures": ["image-size/*"],
   "packages/chat/src/features/messages/emoji": ["image-size/*"],
-  "packages/chat/src/search/segments": ["node:zlib"],
+  "packages/chat/src/search/buckets": ["node:zlib"],
   "packages/client/src/transports/grpc": ["@grpc/grpc-js", "node:*"],
   "packages/client/src/file-outbox": ["node:*"],
   "packages/client/src/browser/": ["idb"],

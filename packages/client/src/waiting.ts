@@ -24,7 +24,7 @@ export class Alarm {
     });
   }
 
-  /** For a peer's deadline. A client that was stalled has answers to read before it may blame it. */
+  /** For a node's deadline. A client that was stalled reads its answers before it blames one. */
   setPatiently(delayMs: number, action: () => void): void {
     const dueMs = this.#clock.monotonicMs() + delayMs;
     this.set(delayMs, () => {

@@ -59,7 +59,7 @@ export class Pace {
     if (this.refusedBy.size === 0) this.#turns += 1;
   }
 
-  /** A slow failure, even if it looks like a refusal, shows busy nodes. Haste would keep them so. */
+  /** A slow failure, even a refusal, shows that the nodes are busy. Haste would keep them so. */
   dialFailed({ address, heardAtMs }: Link, trouble: Trouble | undefined): void {
     if (this.#needs.clock.monotonicMs() - heardAtMs >= TIMING.dialMs) {
       this.refusedBy.clear();

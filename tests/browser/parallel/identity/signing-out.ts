@@ -1,3 +1,4 @@
+import { LIMITS } from "@parley/protocol";
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { until } from "../../../harness/until.ts";
