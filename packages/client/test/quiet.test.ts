@@ -155,20 +155,6 @@ test("a client that dials a dead node in its turn goes on to a live one at once"
   }
 });
 
-test("after a dial that was slow to fail, even a client with something to send takes a turn", async () => {
-  const world = await quietWorld();
-  const { client, clock, cluster, node } = world;
-  client.setHidden(true);
-  await crowd(world);
-  void client.send(1, "now");
-  for (const id of [2, 3]) node(id).mode = "stopped";
-  node(1).kill();
-  await clock.advance(30_000);
-  const [, hurried, next] = cluster.dials.map(({ atMs }) => atMs);
-  // The dial's 1.5 s, a crowd's 4 s, and the second half of twice that crowd's time.
-  expect((next ?? 0) - (hurried ?? 0)).toBeGreaterThanOrEqual(1_500 + 4_000 + 4_000);
-});
-
 test("P11: no node can make its clients wait for more than 30 s", async () => {
   const world = await quietWorld();
   await crowd(world, 2 ** 32 - 1);

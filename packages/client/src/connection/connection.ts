@@ -117,7 +117,6 @@ export class Connection implements LinkListener {
     disarm: () => this.#stateAlarm.cancel(),
     ping: () => this.link?.post({ ping: { nonce: ++this.#nonce } }),
     close: () => {
-      if (this.link && !this.link.welcome) this.pace.dialFailed(this.link, this.trouble);
       this.link?.close();
       this.link = undefined;
     },
@@ -154,7 +153,7 @@ export class Connection implements LinkListener {
     this.#livenessAlarm = new Alarm(needs.clock);
     this.#helloAlarm = new Alarm(needs.clock);
     this.hedging = new Hedging(needs, this);
-    this.pace = new Pace(needs);
+    this.pace = new Pace(needs.random, needs.focus);
     this.#standby = new Standby(needs, this);
   }
 
@@ -288,6 +287,7 @@ export class Connection implements LinkListener {
     this.problem = problem;
     this.trouble = { kind, address: link.address };
     if (kind === "unauthenticated") this.#needs.signIn.refused(link.token);
+    if (kind === "refused" && link === this.link) this.pace.refused(link.address);
     if (link === hedging.link) hedging.failed(link, kind === "timeout");
     else this.dispatch(kind === "unauthenticated" || kind === "behind" ? "auth-rejected" : "lost");
   }

@@ -32,7 +32,6 @@ export class Link {
   subscribed = false;
   /** What the node was told last. */
   focus: Focus | undefined;
-  /** Until the first frame, this is when it dialled. */
   heardAtMs: number;
 
   constructor(address: string, transport: Transport, clock: Clock, listener: LinkListener) {

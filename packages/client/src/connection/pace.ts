@@ -1,9 +1,8 @@
 // Keeps a crowd from trampling the nodes that are left. If thousands dial at once, every handshake
 // takes longer than its client waits, and is begun again. So they take turns, tabs in use first.
 import type { ServerFrame } from "@parley/protocol";
-import type { Clock, Random, Trouble } from "../ports.ts";
+import type { Random, Trouble } from "../ports.ts";
 import { TIMING } from "../timing.ts";
-import type { Link } from "./link.ts";
 import type { OwnFocus } from "./own-focus.ts";
 
 /** Each failed turn doubles the time over which the crowd spreads, up to this factor. */
@@ -11,14 +10,9 @@ const WIDENING_MAX = 4;
 /** What each sign of life keeps of a larger crowd. A node that has just started knows of none. */
 const CROWD_KEPT = 0.9;
 
-interface Needs {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly focus: Pick<OwnFocus, "current">;
-}
-
 export class Pace {
-  readonly #needs: Needs;
+  readonly #random: Random;
+  readonly #focus: Pick<OwnFocus, "current">;
   /** The application waits for a node, so the client skips its turn. */
   isHurried = false;
   /** The nodes that have refused this turn's dials. That cost them nothing, so the turn goes on. */
@@ -31,8 +25,9 @@ export class Pace {
   /** Since the client was last online. */
   #turns = 0;
 
-  constructor(needs: Needs) {
-    this.#needs = needs;
+  constructor(random: Random, focus: Pick<OwnFocus, "current">) {
+    this.#random = random;
+    this.#focus = focus;
   }
 
   /** As the node last said; 0 = it has no crowd. */
@@ -49,7 +44,7 @@ export class Pace {
   learn({ welcome, pong, goAway }: ServerFrame): void {
     if (goAway?.isTurn) this.#isCalled = true;
     const told = pong ?? welcome;
-    if (told === undefined || this.#needs.focus.current === undefined) return;
+    if (told === undefined || this.#focus.current === undefined) return;
     this.#takeoverMs = Math.min(told.takeoverMs ?? 0, TIMING.takeoverMsMax);
     this.#crowdMs = Math.max(this.#takeoverMs, Math.floor(this.#crowdMs * CROWD_KEPT));
   }
@@ -59,12 +54,8 @@ export class Pace {
     if (this.refusedBy.size === 0) this.#turns += 1;
   }
 
-  /** A slow failure, even a refusal, shows that the nodes are busy. Haste would keep them so. */
-  dialFailed({ address, heardAtMs }: Link, trouble: Trouble | undefined): void {
-    if (this.#needs.clock.monotonicMs() - heardAtMs >= TIMING.dialMs) {
-      this.refusedBy.clear();
-      this.isHurried = false;
-    } else if (trouble?.kind === "refused" && this.#takeoverMs > 0) this.refusedBy.add(address);
+  refused(address: string): void {
+    if (this.#takeoverMs > 0) this.refusedBy.add(address);
   }
 
   online(): void {
@@ -95,6 +86,6 @@ export class Pace {
     const spreadMs = this.#takeoverMs * Math.min(2 ** this.#turns, WIDENING_MAX);
     const halfMs = Math.floor(Math.min(spreadMs, TIMING.takeoverMsMax) / 2);
     if (halfMs === 0 || this.isHurried || this.#isCalled) return 0;
-    return this.#needs.random.int(halfMs) + (this.#needs.focus.current?.hidden ? halfMs : 0);
+    return this.#random.int(halfMs) + (this.#focus.current?.hidden ? halfMs : 0);
   }
 }
