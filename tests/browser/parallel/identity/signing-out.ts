@@ -30,7 +30,7 @@ describe.skipIf(CHROMIUM === undefined)(
       await say(page, "said");
       await delivered(page, "said");
       // A draft that fits a message soon reaches the account, and is then no loss.
-      const draft = "half a thought".padEnd(LIMITS.bodyBytesMax + 1, ".");
+      const draft = "half a thought".padEnd(LIMITS.bodyBytesMax / 2, "…");
       await composer(page).fill(draft);
       await until(async () => (await kept(page)).includes("parley-cache"), "a cache");
       await openSignOut(page);
