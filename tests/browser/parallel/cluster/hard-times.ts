@@ -243,7 +243,10 @@ describe.skipIf(CHROMIUM === undefined)(
       const one = await stage.browserOf(ragna, { browser });
       await Promise.all([ottar.close(), ragna.close()]);
       const { page } = one;
-      await page.locator(".sidebar").getByRole("link", { name: /^ottar/ }).click();
+      await page
+        .locator(".sidebar")
+        .getByRole("link", { name: /^ottar/ })
+        .click();
       await page.getByText("only for you").waitFor();
       await say(page, "does that arrive?");
       await page.locator(".message.failed").waitFor();
