@@ -144,6 +144,20 @@ test("while no node answers, a crowd spreads over twice the time, and then four 
   expect(halves).toEqual([2_000, 0, 0, 4_000, 0, 0, 8_000, 0, 0, 8_000]);
 });
 
+test("nodes that are slower than a crowd expects get longer with each turn", async () => {
+  const world = await quietWorld();
+  const { client, clock, cluster } = world;
+  await crowd(world, 8_000);
+  for (const node of cluster.nodes) node.greets = false;
+  void client.send(1, "skips its turns");
+  world.node(1).session.end();
+  await clock.advance(100_000);
+  const seconds = [2, 3, 4, 5].map((at) => {
+    return Math.floor((cluster.dials[at].atMs - cluster.dials[at - 1].atMs) / 1_000);
+  });
+  expect(seconds).toEqual([9, 17, 32, 32]);
+});
+
 test("a client that dials a dead node in its turn goes on to a live one at once", async () => {
   for (let seed = 0; seed < 10; seed += 1) {
     const world = await quietWorld(seed);
@@ -194,4 +208,17 @@ test("a client that was stalled has time to read its answer before it dials a se
   expect(cluster.dials).toHaveLength(1);
   await clock.advance(100);
   expect(cluster.dials).toHaveLength(2);
+});
+
+test("a client that was stalled has time to read its welcome before it gives a dial up", async () => {
+  const { clock, cluster, node } = await quietWorld();
+  for (const one of cluster.nodes) one.greets = false;
+  node(1).kill();
+  await clock.advance(1_400);
+  const punctualMs = clock.monotonicMs.bind(clock);
+  clock.monotonicMs = () => punctualMs() + 1_000;
+  await clock.advance(250);
+  expect(cluster.dials).toHaveLength(2);
+  await clock.advance(100);
+  expect(cluster.dials).toHaveLength(3);
 });

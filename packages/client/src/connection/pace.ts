@@ -10,6 +10,8 @@ const WIDENING_MAX = 4;
 /** What each sign of life keeps of a larger crowd. A node that has just started knows of none. */
 const CROWD_KEPT = 0.9;
 
+const widening = (failedTurns: number): number => Math.min(2 ** failedTurns, WIDENING_MAX);
+
 export class Pace {
   readonly #random: Random;
   readonly #focus: Pick<OwnFocus, "current">;
@@ -65,9 +67,13 @@ export class Pace {
     this.refusedBy.clear();
   }
 
-  /** How much longer than usual a dial may take. It may stand in line behind the whole crowd. */
+  /**
+   * How much longer than usual a dial may take. It may stand in line behind the whole crowd.
+   * Giving up only lengthens that line, so each failed turn doubles this.
+   */
   get dialPatienceMs(): number {
-    return Math.min(this.#crowdMs, TIMING.crowdDialPatienceMsMax);
+    const firstMs = Math.min(this.#crowdMs, TIMING.crowdDialPatienceMsMax);
+    return Math.min(firstMs * widening(Math.max(0, this.#turns - 1)), TIMING.takeoverMsMax);
   }
 
   /** How long a standby may take to answer. After silence it may be dead too. */
@@ -83,7 +89,7 @@ export class Pace {
   /** How long to wait for the next turn. If one has failed, other nodes' crowds may come too. */
   drawWaitMs(): number {
     this.refusedBy.clear();
-    const spreadMs = this.#takeoverMs * Math.min(2 ** this.#turns, WIDENING_MAX);
+    const spreadMs = this.#takeoverMs * widening(this.#turns);
     const halfMs = Math.floor(Math.min(spreadMs, TIMING.takeoverMsMax) / 2);
     if (halfMs === 0 || this.isHurried || this.#isCalled) return 0;
     return this.#random.int(halfMs) + (this.#focus.current?.hidden ? halfMs : 0);
