@@ -41,6 +41,20 @@ export const QUIET_MUTANTS: readonly Mutant[] = [
     worlds: CALM,
   },
   {
+    name: "overload-drops-receipts",
+    what: "an overloaded node drops read receipts, like typists, instead of telling them later",
+    edits: [
+      {
+        file: "packages/chat/src/service/read-receipts.ts",
+        search: "this.#moved.takeAll()) this.#tell",
+        replacement: "this.#moved.takeAll()) this.#parts.registry.isOverloaded || this.#tell",
+      },
+    ],
+    caughtBy: ["shows the true read receipts"],
+    seedsMax: 10,
+    worlds: { ...CALM, tuning: { ...CROWDED.tuning, framesLateMs: 0 } },
+  },
+  {
     name: "receipts-lost-in-a-move",
     what: "a client that changes its node without a break does not load the receipts again",
     edits: [

@@ -45,6 +45,13 @@ export class Upgrade {
     // What is down, or stopped by a fault, gets the newer program when it starts again.
     if (server.state !== "up" || server.suspendedBy !== undefined) return;
     server.terminate(this.#random.between(100, 1_000));
-    this.#scheduler.after(this.#random.between(1_200_000, 4_000_000), () => server.start());
+    this.#scheduler.after(this.#random.between(1_200_000, 4_000_000), () => this.#start(server));
+  }
+
+  /** A node that drains a crowd takes longer to stop. */
+  #start(server: Server): void {
+    const isRunning = server.isStopping && server.process?.alive === true;
+    if (isRunning) this.#scheduler.after(500_000, () => this.#start(server));
+    else server.start();
   }
 }
