@@ -1,6 +1,6 @@
 // Summaries make a search of a long history quick, and never change what it finds.
 import { type DatabaseSync, StatementSync } from "node:sqlite";
-import { messageOf, SearchRequest, SearchResponse } from "@parley/protocol";
+import { messageOf, RoomVisibility, SearchRequest, SearchResponse } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { deleteCommand, editCommand } from "../../test/commands.ts";
@@ -76,6 +76,29 @@ test("a rare word costs one bucket for each span, not one for each segment", () 
   expect(found(world, anna, "needle")).toEqual(["needle in hay"]);
   const statements = get.mock.contexts as StatementSync[];
   expect(statements.filter((one) => one.sourceSQL.includes("buckets")).length).toBeLessThan(48);
+});
+
+test("a page that ends for lack of time ends at the same place, whatever hidden rooms say", () => {
+  const tokens = ["needle", "thimble"].map((hiddenWord) => {
+    const { world, anna, crowdRoom } = chat();
+    const bert = world.register("bert");
+    const hiddenId = world.room(bert, "Hidden", RoomVisibility.ROOM_VISIBILITY_PRIVATE);
+    for (let id = 1_000; id < SPAN_REVISIONS; id += 2_048) {
+      passTo(world, id);
+      world.send(bert, hiddenId, hiddenWord);
+    }
+    passTo(world, SPAN_REVISIONS + RECENT_REVISIONS);
+    index(world);
+    crowdRoom();
+    // As many segments as a chat of 40 million messages has.
+    world.db.exec(`
+      WITH RECURSIVE ids(id) AS (VALUES (1) UNION SELECT id + 6 FROM ids WHERE id < 60000)
+      REPLACE INTO search_segments (first_id, last_id, is_full, checksum)
+      SELECT id, id + 5, 1, 0 FROM ids`);
+    return pageOf(world.db, anna, "needle").nextPageToken;
+  });
+  expect(tokens[0]).not.toBe("");
+  expect(tokens[1]).toBe(tokens[0]);
 });
 
 test("an edit is found at once, and the old word leaves the summary with the old text", () => {
