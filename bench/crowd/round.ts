@@ -15,6 +15,8 @@ const BUSY_WINDOWS = 5;
 const AFTER_FAULT_MS = 11_000;
 /** What has not come by then is missing. */
 const DELIVERY_MS_MAX = 30_000;
+/** So long after a move, tabs have begun to dial their next standby. */
+const STANDBY_DIALS_MS = 30_000;
 const POLL_MS = 20;
 /** A tab may have a standby, or try another node before it drops its connection. */
 const FILES_A_PERSON = 2;
@@ -43,7 +45,10 @@ export type Figure =
   | "restartErrors"
   | "unfinished";
 type Wait = "arrivalS" | "failoverS" | "rollingS" | "restartS";
-type Size = Pick<Options, "people" | "windowMs">;
+interface Size extends Pick<Options, "people" | "windowMs"> {
+  /** The round ends after the leader's death. */
+  readonly skipsRestarts?: boolean;
+}
 
 /** The longest that a round waits for each, in seconds. */
 export function boundsOf(people: number): Figures & Record<Wait, number> {
@@ -95,9 +100,10 @@ class Round {
     const { faults } = venue;
     const counts = [this.#crowd.count()];
     try {
-      await this.#arrive(venue);
+      const arrival = await this.#arrive(venue);
       await this.#work(counts);
-      await this.#rest();
+      const idlePercent = await this.#rest();
+      this.figures.arrivalCpuS = arrival.cpuS - (idlePercent / 100) * arrival.waitedS;
     } finally {
       this.#noteErrors("errors", counts);
     }
@@ -109,25 +115,29 @@ class Round {
       });
     });
     await this.#heal(faults);
+    if (this.#size.skipsRestarts) return;
     await this.#suffer("restartS", "restartErrors", faults.restartAll);
     await faults.settle();
     const { screenMs } = await this.#suffer("rollingS", "rollingErrors", faults.restartEach);
     this.figures.rollingP99Ms = latencyOf(screenMs).p99Ms;
   }
 
-  async #arrive(venue: Venue): Promise<void> {
+  /** Standbys are a part of the cost. `waitedS` is how long they took after the last arrival. */
+  async #arrive(venue: Venue): Promise<{ cpuS: number; waitedS: number }> {
     const arrivalCpu = watchCpu(this.#servers.pids);
     const beganMs = performance.now();
-    await this.#time("arrivalS", this.#crowd.arrive(venue));
+    const arrivalS = await this.#time("arrivalS", this.#crowd.arrive(venue));
     await venue.faults?.settle();
-    this.figures.arrivalCpuS = (total(arrivalCpu(), "all") * (performance.now() - beganMs)) / 1e9;
+    const seconds = (performance.now() - beganMs) / 1_000;
+    return { cpuS: (total(arrivalCpu(), "all") * seconds) / 1e6, waitedS: seconds - arrivalS };
   }
 
   /** After work, because servers are still compiling and collecting after the arrival. */
-  async #rest(): Promise<void> {
+  async #rest(): Promise<number> {
     const idlePercent = watchPercent(this.#servers.pids);
     await this.#crowd.rest(this.#size.windowMs);
     this.figures.idlePercent = idlePercent();
+    return this.figures.idlePercent;
   }
 
   /** The people go on working afterwards. */
@@ -161,8 +171,8 @@ class Round {
 
   /** The node that comes back has no sessions. It shows what more nodes would not divide. */
   async #heal(faults: Faults): Promise<void> {
-    await faults.heal();
-    await sleep(this.#size.windowMs);
+    await Promise.all([faults.heal(), sleep(STANDBY_DIALS_MS - AFTER_FAULT_MS)]);
+    await faults.settle();
     const usage = watchCpu(this.#servers.pids.slice(-1));
     await sleep(this.#size.windowMs);
     this.figures.emptyThreadPercent = busiestThreadPercent(usage());

@@ -12,7 +12,8 @@ export async function growth({ program, sizes, rounds, windowMs }: Options): Pro
   for (const people of sizes) {
     const side = await onParley(`${people} people`, program, people);
     const all: Figures[] = [];
-    while (all.length < rounds) all.push(await playRound(side, { people, windowMs }));
+    const size = { people, windowMs, skipsRestarts: true };
+    while (all.length < rounds) all.push(await playRound(side, size));
     const figures = POINT_FIGURES.map((name) => {
       const figure = medianOf(all, (one) => one[name] ?? Number.POSITIVE_INFINITY);
       if (!Number.isFinite(figure)) throw new Error(`${people} people don't fit on this machine.`);
