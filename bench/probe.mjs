@@ -6,6 +6,7 @@ import { monitorEventLoopDelay } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { Worker } from "node:worker_threads";
 
 const answers = {
   async stall({ windowMs }) {
@@ -17,7 +18,14 @@ const answers = {
   },
   skipHashing() {
     // Not random, since a repeated sign-up is checked against the first.
-    crypto.argon2 = (_, { tagLength }, done) => done(null, Buffer.alloc(tagLength));
+    const hashOf = ({ tagLength }) => Buffer.alloc(tagLength);
+    const { postMessage } = Worker.prototype;
+    Worker.prototype.postMessage = function (asked, ...rest) {
+      if (asked?.tagLength === undefined) postMessage.call(this, asked, ...rest);
+      else setImmediate(() => this.emit("message", hashOf(asked)));
+    };
+    // Releases up to 0.3.0 hash in Node's pool.
+    crypto.argon2 = (_, asked, done) => done(null, hashOf(asked));
     syncBuiltinESMExports();
     return true;
   },
