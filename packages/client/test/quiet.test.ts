@@ -152,9 +152,8 @@ test("nodes that are slower than a crowd expects get longer with each turn", asy
   void client.send(1, "skips its turns");
   world.node(1).session.end();
   await clock.advance(100_000);
-  const seconds = [2, 3, 4, 5].map((at) => {
-    return Math.floor((cluster.dials[at].atMs - cluster.dials[at - 1].atMs) / 1_000);
-  });
+  const dialMs = (at: number) => cluster.dials[at]?.atMs ?? Number.NaN;
+  const seconds = [2, 3, 4, 5].map((at) => Math.floor((dialMs(at) - dialMs(at - 1)) / 1_000));
   expect(seconds).toEqual([9, 17, 32, 32]);
 });
 
