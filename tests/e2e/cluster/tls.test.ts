@@ -188,10 +188,10 @@ describe("a cluster with certificates", () => {
 
   it("new certificates are taken up by the running process, and sessions that stand go on", async () => {
     const { grpc, pid, http } = cluster.node(1);
-    const client = new ParleyClient({
-      servers: [grpc],
-      transport: grpcTransport({ tls: { ca: lab.ca } }),
-    });
+    const { dial } = grpcTransport({ tls: { ca: lab.ca } });
+    // It learns of no other node, to which a slow answer would move it.
+    const transport = { dial, addressOf: () => undefined };
+    const client = new ParleyClient({ servers: [grpc], transport });
     await client.start();
     await client.login({ username: "ann", password: "a long password" });
     const issued = await lab.sign("node", "1");
@@ -203,7 +203,7 @@ describe("a cluster with certificates", () => {
       );
     }
     expect((await client.call("listRooms", {})).rooms.length).toBeGreaterThan(0);
-    expect(client.state.address).toBe(grpc);
+    expect(client.state).toMatchObject({ address: grpc, problem: "" });
     await client.close();
 
     // An unusable certificate is only logged.

@@ -78,7 +78,7 @@ test("a rare word costs one bucket for each span, not one for each segment", () 
   expect(statements.filter((one) => one.sourceSQL.includes("buckets")).length).toBeLessThan(48);
 });
 
-test("a page that ends for lack of time ends at the same place, whatever hidden rooms say", () => {
+test("a page that is cut short by its bound ends at the same place, whatever hidden rooms say", () => {
   const tokens = ["needle", "thimble"].map((hiddenWord) => {
     const { world, anna, crowdRoom } = chat();
     const bert = world.register("bert");
