@@ -177,13 +177,13 @@ test("P11: no node can make its clients wait for more than 30 s", async () => {
 const hedgedAtMs = ({ cluster: { dials } }: ClientWorld) =>
   (dials[1]?.atMs ?? 0) - (dials[0]?.atMs ?? 0);
 
-test("in a crowd a slow read dials a second node later than a slow send", async () => {
+test("in a crowd, a slow read or send waits longer before it dials a second node", async () => {
   const [reading, sending] = [await quietWorld(), await quietWorld()];
   for (const world of [reading, sending]) await crowd(world);
   void reading.client.call("listRooms").catch(() => {});
   void sending.client.send(1, "slow");
   for (const { clock } of [reading, sending]) await clock.advance(2_800);
-  expect([reading, sending].map(hedgedAtMs)).toEqual([2_700, 700]);
+  expect([reading, sending].map(hedgedAtMs)).toEqual([2_700, 2_700]);
 });
 
 test("that patience fades slowly when a node tells of no crowd, as one does that has just started", async () => {

@@ -4,8 +4,8 @@ import { type ClientWorld, newWorld } from "./client-world.ts";
 import { SeededRandom } from "./virtual-world.ts";
 
 /** `takers`: the nodes that have room for standbys. The client is on node 1. */
-async function worldOf(takers = [1, 2, 3]) {
-  const world = newWorld(3, { quiet: true, random: new SeededRandom(1) });
+async function worldOf(takers = [1, 2, 3], seed = 1) {
+  const world = newWorld(3, { quiet: true, random: new SeededRandom(seed) });
   for (const node of world.cluster.nodes) {
     node.heedsFocus = true;
     node.takesStandby = takers.includes(node.id);
@@ -78,6 +78,27 @@ test("P7: a standby that has died with the other link delays the move by 1.5 s",
   await world.clock.advance(500 + 1_500);
   world.client.probe();
   await world.clock.advance(0);
+  expect(world.cluster.dials).toHaveLength(3);
+});
+
+test("a slow send is repeated over the standby, and dials no third node", async () => {
+  for (let seed = 0; seed < 8; seed += 1) {
+    const world = await worldOf([1, 2, 3], seed);
+    await live(world, 26);
+    const [standby] = standbysOf(world);
+    void world.client.send(1, "slow").catch(() => {});
+    await world.clock.advance(700);
+    expect(world.client.state.connection).toBe("racing");
+    expect([standby?.hellos.length, world.cluster.dials.length]).toEqual([2, 2]);
+  }
+});
+
+test("P7: a dead standby gets no longer when a slow send has already taken it", async () => {
+  const world = await worldOf();
+  await live(world, 26);
+  for (const { node } of [world.node(1).session, ...standbysOf(world)]) node.mode = "stopped";
+  void world.client.send(1, "slow").catch(() => {});
+  await world.clock.advance(1_000 + 500 + 1_500);
   expect(world.cluster.dials).toHaveLength(3);
 });
 

@@ -77,7 +77,7 @@ const ONLINE: ReadonlySet<ConnectionState> = new Set(["online", "probing", "hedg
 export class Connection implements LinkListener {
   readonly hedging: Hedging;
   readonly pace: Pace;
-  readonly #standby: Standby;
+  readonly standby: Standby;
   readonly #needs: Needs;
   readonly #listener: ConnectionListener;
   readonly #wishes: Wishes;
@@ -88,8 +88,6 @@ export class Connection implements LinkListener {
   problem = "";
   trouble: Trouble | undefined;
   #candidate = "";
-  /** The last dial took the standby link over. */
-  #isOnStandby = false;
   /** The primary's address. It outlives the link, to be penalised and avoided. */
   #address: string | undefined;
   readonly #stateAlarm: Alarm;
@@ -103,13 +101,11 @@ export class Connection implements LinkListener {
   readonly #effects: Readonly<Record<ConnectionEffect, () => void>> = {
     choose: () => this.#choose(),
     dial: () => {
-      this.#isOnStandby = this.#candidate === this.#standby.address;
-      if (!this.#isOnStandby) this.pace.dialled();
+      if (this.#candidate !== this.standby.address) this.pace.dialled();
       this.#use(this.dial(this.#candidate, true));
     },
-    "arm-dial": () =>
-      this.#arm(this.#isOnStandby ? this.pace.standbyMs(this.trouble) : this.dialMs(this.#address)),
-    "arm-greet": () => this.#arm(this.dialMs(this.#address)),
+    "arm-dial": () => this.#armAttempt(),
+    "arm-greet": () => this.#armAttempt(),
     // A probe that is under way keeps its deadline (P7).
     "arm-probe": () => {
       if (!this.#stateAlarm.isSet) this.#arm(TIMING.probeMs);
@@ -141,7 +137,7 @@ export class Connection implements LinkListener {
     "notify-closed": () => {
       this.#stopWatching();
       this.hedging.dropGoal();
-      this.#standby.close();
+      this.standby.close();
     },
   };
 
@@ -154,7 +150,7 @@ export class Connection implements LinkListener {
     this.#helloAlarm = new Alarm(needs.clock);
     this.hedging = new Hedging(needs, this);
     this.pace = new Pace(needs.random, needs.focus);
-    this.#standby = new Standby(needs, this);
+    this.standby = new Standby(needs, this);
   }
 
   /** Events raised by an effect wait until the transition's other effects have run. */
@@ -178,7 +174,7 @@ export class Connection implements LinkListener {
   /** Opens a link and queues its hello. A hedge asks for no events until it is the primary. */
   dial(address: string, subscribe: boolean): Link {
     const { transport, clock } = this.#needs;
-    const link = this.#standby.take(address, this) ?? new Link(address, transport, clock, this);
+    const link = this.standby.take(address, this) ?? new Link(address, transport, clock, this);
     this.#greet(link, subscribe);
     return link;
   }
@@ -254,7 +250,7 @@ export class Connection implements LinkListener {
     if (frame.welcome !== undefined) this.#onWelcome(link, frame.welcome);
     if (link.isOpen && link.welcome) this.#listener.onFrame(link, frame, link === this.link);
     if (!link.isOpen) return;
-    if (link === this.link && (frame.welcome ?? frame.pong)) this.#standby.review();
+    if (link === this.link && (frame.welcome ?? frame.pong)) this.standby.review();
     this.#onCluster(link, frame.cluster);
     if (frame.goAway === undefined) return;
     const { reason, retryAfterMs } = frame.goAway;
@@ -294,7 +290,7 @@ export class Connection implements LinkListener {
 
   #choose(): void {
     const { book, clock } = this.#needs;
-    const { address } = this.#standby;
+    const { address } = this.standby;
     if (address !== undefined) {
       this.#candidate = address;
       this.dispatch("due");
@@ -315,6 +311,11 @@ export class Connection implements LinkListener {
     this.link?.close();
     this.link = link;
     this.#address = link?.address;
+  }
+
+  #armAttempt(): void {
+    const { link, pace, trouble } = this;
+    this.#arm(link?.wasStandby ? pace.standbyMs(trouble) : this.dialMs(this.#address));
   }
 
   #arm(delayMs: number): void {

@@ -17,7 +17,7 @@ interface Needs {
 /** The connection whose primary link the hedge competes with. */
 type Hedged = Pick<
   Connection,
-  "state" | "link" | "dispatch" | "dial" | "dialMs" | "backOff" | "unfit"
+  "state" | "link" | "standby" | "dispatch" | "dial" | "dialMs" | "backOff" | "unfit"
 >;
 
 interface Goal {
@@ -100,7 +100,9 @@ export class Hedging {
     const { book, clock } = this.#needs;
     const except = new Set([primary, ...this.#tried]);
     const candidate =
-      book.choose(clock.monotonicMs(), { avoid: primary, except }) ?? this.#throughProxy(primary);
+      this.#overStandby() ??
+      book.choose(clock.monotonicMs(), { avoid: primary, except }) ??
+      this.#throughProxy(primary);
     if (candidate === undefined) {
       if (this.#goal === undefined) this.#tried.clear();
       this.#pause();
@@ -141,6 +143,12 @@ export class Hedging {
     this.link = undefined;
     this.#dialAlarm.cancel();
     return link;
+  }
+
+  /** That spares a handshake, which a crowd's nodes can least afford when they are slow. */
+  #overStandby(): Candidate | undefined {
+    const { address } = this.#connection.standby;
+    return address === undefined ? undefined : { address, waitMs: 0 };
   }
 
   /** Behind a proxy, the nodes that have a quorum are at the primary's own address. */

@@ -24,6 +24,8 @@ export class Link {
   #listener: LinkListener;
   readonly #stream: TransportLink;
   isOpen = true;
+  /** It stood idle before it was put to use, so it may have died unnoticed. */
+  wasStandby = false;
   /** The latest welcome, with the latest view of the cluster. */
   welcome: Welcome | undefined;
   hellosUnanswered = 0;
@@ -63,6 +65,7 @@ export class Link {
   /** To its new listener it is a link that has just opened. */
   handTo(listener: LinkListener): void {
     this.#listener = listener;
+    this.wasStandby = true;
     this.welcome = undefined;
     this.hellosUnanswered = 0;
   }

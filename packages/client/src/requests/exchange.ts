@@ -24,7 +24,7 @@ export type Outcome = Exclude<NonNullable<Reply["result"]>, { $case: "error" }> 
 
 /** A request as its sender sees it: a call, or a message of the outbox. */
 export interface Ask {
-  /** In a crowd it waits longer before a second node is dialled for it. Sends don't. */
+  /** In a crowd it waits longer for a hedge, even over a standby. Sends don't. */
   readonly isPatient?: boolean;
   /** A second node would spoil it. While it is pending, slowness moves nothing to another node. */
   readonly forbidsHedge?: boolean;
@@ -36,7 +36,7 @@ export interface Ask {
 
 interface Needs {
   readonly clock: Clock;
-  readonly connection: Pick<Connection, "broken" | "pace">;
+  readonly connection: Pick<Connection, "broken" | "pace" | "standby">;
   readonly hedging: Pick<Hedging, "overdue" | "settled" | "won">;
 }
 
@@ -229,10 +229,12 @@ export class Exchange {
 
   /** When the first request will have been unanswered for too long. */
   #overdueAtMs(): number {
-    const { patienceMs } = this.#needs.connection.pace;
+    const { pace, standby } = this.#needs.connection;
+    const needsDial = standby.address === undefined;
     let atMs = Number.POSITIVE_INFINITY;
     for (const { primary, ask } of this.#pending.values()) {
-      if (primary) atMs = Math.min(atMs, primary.sentAtMs + (ask.isPatient ? patienceMs : 0));
+      const patienceMs = ask.isPatient || needsDial ? pace.patienceMs : 0;
+      if (primary) atMs = Math.min(atMs, primary.sentAtMs + patienceMs);
     }
     return atMs + TIMING.unansweredMs;
   }

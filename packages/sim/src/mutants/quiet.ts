@@ -153,6 +153,20 @@ export const QUIET_MUTANTS: readonly Mutant[] = [
     worlds: CROWDED,
   },
   {
+    name: "hedge-skips-standby",
+    what: "a tab whose node is slow dials a third one, although it has a link to a second",
+    edits: [
+      {
+        file: "packages/client/src/connection/hedging.ts",
+        search: "this.#overStandby() ??",
+        replacement: "",
+      },
+    ],
+    caughtBy: ["uses its standby"],
+    seedsMax: 12,
+    worlds: CROWDED,
+  },
+  {
     name: "message-waits-its-turn",
     what: "a client with a message to send waits for its turn like an idle one",
     edits: [{ file: PACE, search: " || this.isHurried", replacement: "" }],

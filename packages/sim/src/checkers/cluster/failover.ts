@@ -1,6 +1,6 @@
 // How a client leaves a node, judged at its end of the wire. It does not stay with a silent one
 // (P7). If that node was crowded, a quiet client takes its turn, unless it has something to send.
-// With a standby link to another node, it goes on there at once.
+// With a standby link to another node, it goes on there at once, and dials no third one.
 import { ClientFrame, ServerFrame } from "@parley/protocol";
 import type { Tap } from "../../world/connection.ts";
 import type { SessionWorld } from "./quiet-session.ts";
@@ -66,6 +66,7 @@ export class Moving {
   dialled(node: string): Tap {
     const { now } = this.#world;
     const link: Link = { node, heardUs: now(), takeoverMs: 0 };
+    this.#checkDial(node);
     this.#links.add(link);
     if (this.#loss !== undefined) this.#loss.dial ??= { node, afterUs: now() - this.#loss.atUs };
     const { isQuiet } = this.#tab();
@@ -106,6 +107,21 @@ export class Moving {
     return [...this.#links].filter(({ standby }) => standby === undefined);
   }
 
+  /** The standby that could take over from this link. */
+  #standbyOf({ node }: Link): Link | undefined {
+    const standby = [...this.#links].find((one) => one.standby === "ready");
+    const isAlive = standby && this.#world.now() - standby.heardUs < STANDBY_SILENCE_US;
+    return isAlive && standby.node !== node ? standby : undefined;
+  }
+
+  #checkDial(node: string): void {
+    const [link, ...more] = this.#working();
+    const standby = link && link === this.#used.link && this.#standbyOf(link);
+    if (!standby || more.length > 0) return;
+    const detail = `${this.#tab().name} dials ${node}, and leaves its link to ${standby.node} idle`;
+    this.#world.report({ property: USES_ITS_STANDBY, detail });
+  }
+
   #checkMove({ name }: Tab): void {
     if (this.#move === undefined || this.#world.now() - this.#move.atUs <= SLACK_US) return;
     const { standby } = this.#move;
@@ -121,9 +137,8 @@ export class Moving {
     const mayBackOff = atUs - this.#endedUs < BACKOFF_US;
     this.#endedUs = atUs;
     if (this.#working().length > 0 || link !== this.#used.link) return;
-    const standby = [...this.#links].find((one) => one.standby === "ready");
-    const isAlive = standby && atUs - standby.heardUs < STANDBY_SILENCE_US;
-    if (isAlive && standby.node !== link.node) this.#move = { standby, atUs };
+    const standby = this.#standbyOf(link);
+    if (standby !== undefined) this.#move = { standby, atUs };
     if (this.#links.size > 0 || link.takeoverMs === 0) return;
     this.#loss = { ...this.#tab(), link, atUs, mayBackOff };
   }
