@@ -58,7 +58,7 @@ export function readOptions(parts: readonly string[]): Options {
 function parse(parts: readonly string[]): Options {
   const { values } = parseArgs({ options: FLAGS });
   const { quick, checkout, against } = values;
-  const only = against === undefined ? values.only : (values.only ?? "crowd,versus");
+  const only = against === undefined ? values.only : (values.only ?? "crowd,crowds,versus");
   return {
     parts: chosen(only ?? (quick ? "sends" : undefined), parts),
     program: programIn(checkout ?? ROOT),

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { readOptions } from "./options.ts";
 import { pageOf, ROOT, type Run, writePlot, writeRun, writeSection } from "./pages.ts";
 import { crowd } from "./parts/crowd.ts";
+import { crowds } from "./parts/crowds.ts";
 import { cable, failover } from "./parts/failover.ts";
 import { fanout } from "./parts/fanout.ts";
 import { files } from "./parts/files.ts";
@@ -26,6 +27,7 @@ import { writeScaling } from "./scaling/report.ts";
 
 const PARTS: Record<string, Part> = {
   crowd,
+  crowds,
   growth,
   sends,
   versus,

@@ -44,3 +44,9 @@ export function table(header: readonly string[], rows: readonly (readonly string
   const pad = (cell: string, at: number): string => cell.padEnd(widths[at] ?? 0);
   return lines.map((cells) => `| ${cells.map(pad).join(" | ")} |`).join("\n");
 }
+
+/** The median of the ratios, and their range. */
+export function spread(ratios: readonly number[]): string {
+  const [low, high] = [Math.min(...ratios), Math.max(...ratios)].map((one) => one.toFixed(2));
+  return `**${median(ratios).toFixed(2)}** (${low}–${high})`;
+}

@@ -4,7 +4,7 @@ import { closedLoop, type Throughput } from "../load.ts";
 import type { Options } from "../options.ts";
 import { startParley } from "../peers/parley.ts";
 import { Servers } from "../servers.ts";
-import { median, sum, table } from "../stats.ts";
+import { spread, sum, table } from "../stats.ts";
 import type { Report } from "./part.ts";
 
 /** Each writer of `sdk` has a connection. With few writers, that is the same as `shared`. */
@@ -65,9 +65,4 @@ async function compare(ours: Load, theirs: Load, windowMs: number): Promise<Rati
   }
   const rateOf = (load: Load) => sum(rates.get(load) ?? []);
   return { sends: rateOf(ours) / rateOf(theirs), time: timeOf(our) / timeOf(their) };
-}
-
-function spread(ratios: readonly number[]): string {
-  const [low, high] = [Math.min(...ratios), Math.max(...ratios)].map((one) => one.toFixed(2));
-  return `**${median(ratios).toFixed(2)}** (${low}–${high})`;
 }
