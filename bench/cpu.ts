@@ -44,6 +44,11 @@ export function total(usages: readonly Usage[], threads: keyof Usage): number {
   return sum(usages.map((usage) => usage[threads]));
 }
 
+/** What these processes have used since they started. */
+export function cpuSeconds(pids: readonly number[]): number {
+  return sum(pids.flatMap(threadsOf).map(([, { us }]) => us)) / 1e6;
+}
+
 function threadsOf(pid: number): [number, Thread][] {
   return readdirSync(`/proc/${pid}/task`).flatMap((id): [number, Thread][] => {
     const read = (file: string): string => readFileSync(`/proc/${pid}/task/${id}/${file}`, "utf8");

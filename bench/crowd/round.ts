@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
-import { total, type Usage, watchCpu } from "../cpu.ts";
+import { cpuSeconds, total, type Usage, watchCpu } from "../cpu.ts";
 import { latencyOf, within } from "../load.ts";
 import type { Options } from "../options.ts";
 import { Servers, WAIT_MS_MAX } from "../servers.ts";
@@ -42,6 +42,8 @@ export type Figure =
   | "failoverErrors"
   | "rollingP99Ms"
   | "rollingErrors"
+  | "restartCpuS"
+  | "restartPeopleCpuS"
   | "restartErrors"
   | "unfinished";
 type Wait = "arrivalS" | "failoverS" | "rollingS" | "restartS";
@@ -116,7 +118,7 @@ class Round {
     });
     await this.#heal(faults);
     if (this.#size.skipsRestarts) return;
-    await this.#suffer("restartS", "restartErrors", faults.restartAll);
+    await this.#suffer("restartS", "restartErrors", () => this.#restartAll(faults));
     await faults.settle();
     const { screenMs } = await this.#suffer("rollingS", "rollingErrors", faults.restartEach);
     this.figures.rollingP99Ms = latencyOf(screenMs).p99Ms;
@@ -176,6 +178,13 @@ class Round {
     const usage = watchCpu(this.#servers.pids.slice(-1));
     await sleep(this.#size.windowMs);
     this.figures.emptyThreadPercent = busiestThreadPercent(usage());
+  }
+
+  async #restartAll(faults: Faults): Promise<void> {
+    const beforeS = cpuSeconds([process.pid]);
+    await faults.restartAll();
+    this.figures.restartCpuS = cpuSeconds(this.#servers.pids);
+    this.figures.restartPeopleCpuS = cpuSeconds([process.pid]) - beforeS;
   }
 
   async #suffer(wait: Wait, errors: Figure, fault: () => Promise<void>): Promise<Counts> {

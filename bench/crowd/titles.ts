@@ -18,6 +18,8 @@ export const TITLES: Record<Figure, string> = {
   failoverS: "the leader is killed: until all are served, s",
   failoverErrors: "the leader is killed: errors",
   restartS: "all nodes are killed and started: until all are served, s",
+  restartCpuS: "the servers' processor time until then, s",
+  restartPeopleCpuS: "that of the people's process, s",
   restartErrors: "all nodes are killed and started: errors",
   rollingS: "each node is restarted in turn: until all are served, s",
   rollingP99Ms: "each node is restarted in turn: to a screen, p99, ms",
