@@ -145,7 +145,11 @@ export class AccessCache {
       case "files":
         this.#fileUse = change;
         return;
-      case "read":
+      case "read": {
+        const member = this.membership(change.roomId, change.accountId);
+        if (member !== undefined) this.#members.add({ ...member, receiptSeq: change.seq });
+        return;
+      }
       case "audit":
         return;
       case "time":

@@ -130,6 +130,19 @@ test("with a new session it is loaded once, when its subscription has caught up"
   expect(loads()).toBe(2);
 });
 
+test("a node that tells all positions spares that load, but only for its own session", async () => {
+  const { clock, node, serving, isTold, now, loads } = await looking();
+  node(1).kill();
+  await clock.advance(2_000);
+  const positions = [{ accountId: CLEO.id, seq: 4 }];
+  serving().session.send({ readReceipts: [{ roomId: 1, positions, complete: true }] });
+  await clock.advance(TIMING.receiptsSettleMs);
+  expect([now(), loads()]).toEqual(["cleo 4", 1]);
+  await isTold();
+  await clock.advance(TIMING.receiptsSettleMs);
+  expect(loads()).toBe(2);
+});
+
 test("it is also loaded when the node says that receipts were skipped", async () => {
   const { clock, read, isTold, now } = await looking();
   read.set(BEN, 6);

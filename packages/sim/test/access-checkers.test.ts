@@ -46,7 +46,12 @@ function apply(checker: Checker, accountId: number, op: Op | undefined, changes:
 }
 
 function comes(accountId: number, role: 1 | 2 | 3 = 1): Changes[number] {
-  const fields = { joinedRevision: index, hiddenUpToSeq: 0, writeForbiddenUntilMs: 0 };
+  const fields = {
+    joinedRevision: index,
+    hiddenUpToSeq: 0,
+    receiptSeq: 0,
+    writeForbiddenUntilMs: 0,
+  };
   return { kind: "member", roomId: ROOM, accountId, role, ...fields };
 }
 

@@ -43,6 +43,7 @@ describe("typing is for members", () => {
       accountId,
       role: 1,
       hiddenUpToSeq: 0,
+      receiptSeq: 0,
       writeForbiddenUntilMs: 0,
     } as const;
     return { index, changes: [{ ...member, joinedRevision: index }] };
@@ -128,7 +129,14 @@ describe("read receipts", () => {
     };
   };
   const joins = (index: number, accountId: number) => {
-    const member = { kind: "member", roomId: 7, accountId, role: 1, hiddenUpToSeq: 0 } as const;
+    const member = {
+      kind: "member",
+      roomId: 7,
+      accountId,
+      role: 1,
+      hiddenUpToSeq: 0,
+      receiptSeq: 0,
+    } as const;
     return { index, changes: [{ ...member, joinedRevision: index, writeForbiddenUntilMs: 0 }] };
   };
   /**
@@ -216,7 +224,7 @@ describe("muting", () => {
       reason === undefined
         ? ({ kind: "ok", response: new Uint8Array(0) } as const)
         : ({ kind: "refused", error } as const);
-    const place = { roomId: 7, accountId: 2, joinedRevision: 1, hiddenUpToSeq: 0 };
+    const place = { roomId: 7, accountId: 2, joinedRevision: 1, hiddenUpToSeq: 0, receiptSeq: 0 };
     const member = { kind: "member", ...place } as const;
     const changes = role === undefined ? [] : [{ ...member, role, writeForbiddenUntilMs: 0 }];
     const entries = [{ index, term: 1, command: Command.encode(command).finish() }];

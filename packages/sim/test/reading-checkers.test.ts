@@ -86,6 +86,7 @@ describe("history from joining", () => {
       role: 1,
       joinedRevision: index + 1,
       hiddenUpToSeq: 0,
+      receiptSeq: 0,
       writeForbiddenUntilMs: 0,
     }) as const;
   const becomes = (value: 1 | 2) =>
@@ -189,6 +190,7 @@ describe("search", () => {
       role: 1,
       joinedRevision: index,
       hiddenUpToSeq: 0,
+      receiptSeq: 0,
       writeForbiddenUntilMs: 0,
     } as const;
     return {

@@ -107,6 +107,7 @@ export class ChatService {
       fanOut: this.#fanOut,
       dispatcher: this.#dispatcher,
       reads: this.#reads,
+      receipts: this.#receipts,
       presence: new Presence(replica, clock),
       presenceWatch: new PresenceWatch(replica, clock),
       typing: new Typing({ replica, clock, fanOut: this.#fanOut, registry }),

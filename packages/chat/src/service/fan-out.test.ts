@@ -71,6 +71,7 @@ function member(roomId: number, accountId: number, joinedRevision: number): Acce
     role: 1,
     joinedRevision,
     hiddenUpToSeq: 0,
+    receiptSeq: 0,
     writeForbiddenUntilMs: 0,
   };
 }

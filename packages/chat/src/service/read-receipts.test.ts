@@ -31,6 +31,16 @@ async function room() {
     roomId,
     of,
     read: (name: string, seq: number) => world.call("markRead", { roomId, seq }, of(name).token),
+    /** Their session begins anew, and shows the room. */
+    resume: async (name: string) => {
+      const client = world.connect();
+      clients.set(name, client);
+      client.hello();
+      client.frame({ focus: { roomIds: [roomId], positions: false, hidden: false } });
+      const afterRevision = world.log.appliedRevision;
+      client.hello({ token: of(name).token, subscribe: true, afterRevision });
+      await world.clock.advance(1);
+    },
     /** What a list of members tells somebody. */
     listed: async (name: string) => {
       const { members } = await world.call("listMembers", { roomId }, of(name).token);
@@ -105,6 +115,23 @@ test("of two one of whom has blocked the other neither is told of the other, fro
   expect(await listed("bob")).toEqual(["ann 3", "bob 4", "cat 5"]);
 });
 
+test("a session that resumes is told all that a list would show it, and no more", async () => {
+  const { world, roomId, of, read, resume, told } = await room();
+  const resumed = (name: string) => resume(name).then(() => told(name).join());
+  await read("ann", 3);
+  await read("bob", 4);
+  await world.call("setReadReceipts", { shown: false }, of("cat").token);
+  await read("cat", 5);
+  expect(await resumed("ann")).toBe("ann 3,bob 4");
+  expect(await resumed("cat")).toBe("");
+  expect(await resumed("eve")).toBe("");
+  await world.call("setReadReceipts", { shown: true }, of("cat").token);
+  await world.call("block", { username: "bob", blocked: true }, of("ann").token);
+  await world.call("joinRoom", { roomId }, of("eve").token);
+  expect(await resumed("ann")).toBe("ann 3,cat 5");
+  expect(await resumed("bob")).toBe("bob 4,cat 5");
+});
+
 test("who has left is told nothing, and nothing is told of them", async () => {
   const { world, roomId, of, read, told } = await room();
   await read("ann", 3);
@@ -113,6 +140,26 @@ test("who has left is told nothing, and nothing is told of them", async () => {
   await world.clock.advance(LIMITS.receiptsGapMs + 50);
   expect(told("cat")).toEqual([["ann 3"]]);
   expect(told("bob")).toEqual([]);
+});
+
+test("what somebody reads while they hide it is not announced when they show it again", async () => {
+  const { world, of, read, told } = await room();
+  await world.call("setReadReceipts", { shown: false }, of("bob").token);
+  await read("bob", 3);
+  await world.call("setReadReceipts", { shown: true }, of("bob").token);
+  await world.clock.advance(LIMITS.receiptsGapMs + 50);
+  expect(told("cat")).toEqual([]);
+});
+
+test("P11: in a room of more than 50, nobody is told of a position", async () => {
+  const { world, roomId, read, resume, told } = await room();
+  for (let members = 3; members <= LIMITS.receiptMembersMax; members++) {
+    await world.call("joinRoom", { roomId }, (await world.register(`person${members}`)).token);
+  }
+  await read("ann", 3);
+  await resume("bob");
+  await world.clock.advance(LIMITS.receiptsGapMs + 50);
+  expect([told("bob"), told("cat")]).toEqual([[[]], []]);
 });
 
 test("P11: however fast somebody reads, a room is told of once a second", async () => {

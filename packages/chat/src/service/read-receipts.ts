@@ -30,7 +30,7 @@ export class ReadReceipts {
   }
 
   onRead({ roomId, accountId, seq }: Extract<AccessChange, { kind: "read" }>): void {
-    if (this.#parts.fanOut.liveCount === 0) return;
+    if (this.#parts.fanOut.liveCount === 0 || !this.#takesPart(roomId, accountId)) return;
     const moved = this.#moved.get(roomId) ?? new Map<number, number>();
     moved.set(accountId, seq);
     this.#moved.set(roomId, moved);
@@ -42,8 +42,31 @@ export class ReadReceipts {
     this.#moved.get(roomId)?.delete(accountId);
   }
 
+  /** A `readReceiptsField` with all that the viewer may see. It needs no query. */
+  allOf(roomId: number, viewerId: number): Uint8Array {
+    const { accessCache } = this.#parts.replica;
+    const memberIds = this.#takesPart(roomId, viewerId)
+      ? accessCache.memberIds(roomId, LIMITS.receiptMembersMax)
+      : [];
+    const positions = memberIds
+      .filter((id) => this.#takesPart(roomId, id) && !accessCache.areApart(viewerId, id))
+      .map((id) => ({ accountId: id, seq: accessCache.membership(roomId, id)?.receiptSeq ?? 0 }))
+      .filter(({ seq }) => seq > 0);
+    return readReceiptsField({ roomId, positions, complete: true });
+  }
+
   close(): void {
     this.#timer?.cancel();
+  }
+
+  /** Whether it is a member of a small room, and shows its receipts. */
+  #takesPart(roomId: number, accountId: number): boolean {
+    const { accessCache } = this.#parts.replica;
+    return (
+      accessCache.memberCount(roomId) <= LIMITS.receiptMembersMax &&
+      accessCache.isMember(roomId, accountId) &&
+      accessCache.account(accountId)?.readsHidden === false
+    );
   }
 
   #arm(): void {
@@ -61,15 +84,13 @@ export class ReadReceipts {
   #tell(roomId: number, moved: ReadonlyMap<number, number>): void {
     const { replica, fanOut } = this.#parts;
     const { accessCache } = replica;
-    if (accessCache.memberCount(roomId) > LIMITS.receiptMembersMax) return;
-    const isShown = (accountId: number) => accessCache.account(accountId)?.readsHidden === false;
     const positions = [...moved]
-      .filter(([accountId]) => accessCache.isMember(roomId, accountId) && isShown(accountId))
+      .filter(([accountId]) => this.#takesPart(roomId, accountId))
       .map(([accountId, seq]) => ({ accountId, seq }));
     if (positions.length === 0) return;
     const field = readReceiptsField({ roomId, positions });
     for (const subscriber of fanOut.liveIn(roomId)) {
-      if (!isShown(subscriber.accountId)) continue;
+      if (!this.#takesPart(roomId, subscriber.accountId)) continue;
       const told = positions.filter(
         ({ accountId }) => !accessCache.areApart(subscriber.accountId, accountId),
       );

@@ -141,13 +141,13 @@ test("typists and receipts go to who shows the room; a hidden tab gets receipts 
   expect(told(hidden)).toEqual([0, 1]);
 });
 
-test("a quiet session that has caught up hears that it may have missed receipts", async () => {
+test("a quiet session that has caught up is told the receipts of the rooms that it shows", async () => {
   const { world, newRoom, arrive } = await office();
   const roomId = await newRoom("ours");
   const clients = [await arrive([roomId], { roomIds: [roomId] }), await arrive([roomId])];
   await world.clock.advance(100);
   const told = clients.map(({ frames }) => frames.flatMap(({ readReceipts }) => readReceipts));
-  expect(told).toEqual([[{ roomId, positions: [] }], []]);
+  expect(told).toEqual([[{ roomId, positions: [], complete: true }], []]);
 });
 
 test("a small room's message leaves at once while a large room's gather; hidden tabs get both", async () => {

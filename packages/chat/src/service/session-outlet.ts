@@ -2,9 +2,10 @@
 // its client shows. One that has never said, such as a client of 0.2.0, is told everything.
 import { type Focus, LIMITS, type ParleyError, type PresenceNews } from "@parley/protocol";
 import type { Flushable, FlushScheduler } from "./flush-scheduler.ts";
-import { type FrameWriter, readReceiptsField, type SharedEvent } from "./frame-writer.ts";
+import type { FrameWriter, SharedEvent } from "./frame-writer.ts";
 import type { Clock } from "./ports.ts";
 import type { PresenceWatcher } from "./presence.ts";
+import type { ReadReceipts } from "./read-receipts.ts";
 import type { Outlet } from "./subscription.ts";
 
 /** A frame of this size does not wait for more events. */
@@ -20,6 +21,7 @@ const PUSHES_AFTER_SEND = 2;
 interface Parts {
   readonly clock: Clock;
   readonly flushScheduler: FlushScheduler;
+  readonly receipts: Pick<ReadReceipts, "allOf">;
   readonly registry: { readonly takeoverMs: number | undefined; wentLive(): Uint8Array };
 }
 
@@ -104,12 +106,12 @@ export class SessionOutlet implements Outlet, PresenceWatcher {
     if (isShown && !this.#isHidden) this.#parts.flushScheduler.gather(this.#session);
   }
 
-  live(): void {
+  live(accountId: number): void {
     const positions = this.#parts.registry.wentLive();
     if (this.isQuiet) this.#writer.positions(positions);
-    // Catching up skips receipts, so the client must hear that it may have missed some.
+    // Catching up skips receipts.
     for (const roomId of this.#focus?.roomIds ?? []) {
-      this.#writer.add(readReceiptsField({ roomId, positions: [] }));
+      this.#writer.add(this.#parts.receipts.allOf(roomId, accountId));
     }
   }
 

@@ -1,7 +1,7 @@
 // The session protocol, frame by frame.
 import { LIMITS, PROTOCOL_VERSION, RoomVisibility } from "@parley/protocol";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { type TestClient, TestSink, World } from "../../test/support/server-world.ts";
 
 const ROOM = { name: "Lounge", visibility: RoomVisibility.ROOM_VISIBILITY_PUBLIC };
@@ -189,6 +189,26 @@ test("a cursor that the cluster never reached, or too far back, is answered with
   expect(far.events).toHaveLength(1);
   expect(future.cursor).toBe(world.log.appliedRevision);
 });
+
+test.for([
+  { fanOutLimits: {}, maxCatchUpEvents: 3, events: 3, queries: 0 },
+  { fanOutLimits: { ringEntriesMax: 1 }, maxCatchUpEvents: 3, events: 3, queries: 1 },
+  { fanOutLimits: { ringEntriesMax: 1 }, maxCatchUpEvents: 2, events: 0, queries: 2 },
+  { fanOutLimits: { ringEntriesMax: 1, pageBytes: 1 }, maxCatchUpEvents: 2, events: 0, queries: 2 },
+])(
+  "a resume that has missed three events: %j",
+  async ({ fanOutLimits, maxCatchUpEvents, ...expected }) => {
+    const { world, ann, roomId } = await worldWithRoom({ fanOutLimits });
+    const afterRevision = world.log.appliedRevision;
+    for (const body of "abc")
+      await world.call("send", { roomId, body, clientMessageId: body }, ann.token);
+    const read = vi.spyOn(world.log.chatStore, "read");
+    const client = world.connect();
+    client.hello({ token: ann.token, subscribe: true, afterRevision, maxCatchUpEvents });
+    await world.clock.advance(10);
+    expect({ events: client.events.length, queries: read.mock.calls.length }).toEqual(expected);
+  },
+);
 
 test("a cursor that this node has not reached yet is waited for, then BEHIND (P4)", async () => {
   const { world, ann } = await worldWithRoom();

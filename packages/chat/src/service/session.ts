@@ -26,6 +26,7 @@ import type { Progress } from "./freshness.ts";
 import type { MarkBatches } from "./mark-batches.ts";
 import type { FrameSink, Logger } from "./ports.ts";
 import type { Presence, PresenceWatch } from "./presence.ts";
+import type { ReadReceipts } from "./read-receipts.ts";
 import type { Replica } from "./replica.ts";
 import { SessionOutlet } from "./session-outlet.ts";
 import type { SessionRegistry } from "./session-registry.ts";
@@ -55,6 +56,7 @@ export interface SessionParts extends SubscriptionParts {
   readonly dispatcher: RequestRunner & Pick<Dispatcher, "authentication" | "ownAccount">;
   readonly presence: Presence;
   readonly typing: Typing;
+  readonly receipts: ReadReceipts;
   readonly presenceWatch: PresenceWatch;
   readonly registry: SessionRegistry;
   readonly flushScheduler: FlushScheduler;

@@ -3,7 +3,7 @@
 // may see up to `position`, once.
 
 import { EventFields, LIMITS, ParleyError } from "@parley/protocol";
-import { expectAnswer } from "../queries.ts";
+import { type ChatAnswer, expectAnswer } from "../queries.ts";
 import type { FanOut, LiveSubscriber } from "./fan-out.ts";
 import { SharedEvent } from "./frame-writer.ts";
 import type { Progress } from "./freshness.ts";
@@ -16,6 +16,8 @@ const STALL_MS_MAX = 30_000;
 /** The tag of the last kind of event in 0.2.0. Programs of that time expect no other. */
 const TAG_MAX_0_2_0 = EventFields.saved * 8 + 2;
 
+type Page = Extract<ChatAnswer, { kind: "page" }>;
+
 /** Where a subscription's events go: a session or a stream of events. */
 export interface Outlet {
   /** `isForFew`: so few others get it that it need not wait for more events. */
@@ -25,7 +27,7 @@ export interface Outlet {
   /** An `ephemeralField`. A stream of events has no place for it. */
   ephemeral?(field: Uint8Array): void;
   /** It has caught up. */
-  live(): void;
+  live(accountId: number): void;
   /** Writes what was gathered, then the subscription's position. */
   flush(): void;
   backlogBytes(): number;
@@ -128,17 +130,25 @@ export class Subscription implements LiveSubscriber {
       if (this.#ended) return;
       this.#resync("cursor from the future", this.#parts.fanOut.applied);
     } else if (start.eventsMax > 0 && !this.#ended && !this.#missedFew(start.eventsMax)) {
-      const answer = await this.#parts.reads.catchUp(this.#abort.signal, {
-        kind: "catch-up-count",
-        accountId: this.accountId,
-        afterRevision: this.#position,
-        countMax: start.eventsMax + 1,
-      });
-      const counted = expectAnswer(answer, "count", "a catch-up");
-      if (this.#ended) return;
-      if (counted.count > start.eventsMax) this.#resync("too many changes", counted.revision);
+      // After a restart the ring is empty, but most have missed less than a page.
+      const page = await this.#nextPage();
+      if (page === undefined || this.#ended) return;
+      const isAll = page.upToRevision >= page.revision;
+      if (isAll && page.events.length <= start.eventsMax) this.#deliver(page);
+      else await this.#resyncBeyond(start.eventsMax);
     }
     await this.#catchUp();
+  }
+
+  async #resyncBeyond(eventsMax: number): Promise<void> {
+    const answer = await this.#parts.reads.catchUp(this.#abort.signal, {
+      kind: "catch-up-count",
+      accountId: this.accountId,
+      afterRevision: this.#position,
+      countMax: eventsMax + 1,
+    });
+    const { count, revision } = expectAnswer(answer, "count", "a catch-up");
+    if (!this.#ended && count > eventsMax) this.#resync("too many changes", revision);
   }
 
   /**
@@ -180,25 +190,33 @@ export class Subscription implements LiveSubscriber {
 
   async #catchUp(): Promise<void> {
     while (!this.#ended && !this.#goLive()) {
-      await this.#backlogTaken();
-      if (this.#ended) return;
-      const answer = await this.#parts.reads.catchUp(this.#abort.signal, {
-        kind: "catch-up",
-        accountId: this.accountId,
-        afterRevision: this.#position,
-        bytesMax: this.#parts.fanOut.limits.pageBytes,
-      });
-      const page = expectAnswer(answer, "page", "a catch-up");
-      // The file may be ahead of the main loop, and a page omits what its state has superseded. So
-      // what follows the page must know at least that state.
-      await this.#reachState(page.revision);
-      if (this.#ended) return;
-      for (const { revision, event } of page.events) {
-        if (!this.skips(event)) this.outlet.event(revision, new SharedEvent(event));
-      }
-      this.#position = Math.max(this.#position, page.upToRevision);
-      this.outlet.flush();
+      const page = await this.#nextPage();
+      if (page !== undefined && !this.#ended) this.#deliver(page);
     }
+  }
+
+  async #nextPage(): Promise<Page | undefined> {
+    await this.#backlogTaken();
+    if (this.#ended) return undefined;
+    const answer = await this.#parts.reads.catchUp(this.#abort.signal, {
+      kind: "catch-up",
+      accountId: this.accountId,
+      afterRevision: this.#position,
+      bytesMax: this.#parts.fanOut.limits.pageBytes,
+    });
+    const page = expectAnswer(answer, "page", "a catch-up");
+    // The file may be ahead of the main loop, and a page omits what its state has superseded. So
+    // what follows the page must know at least that state.
+    await this.#reachState(page.revision);
+    return page;
+  }
+
+  #deliver(page: Page): void {
+    for (const { revision, event } of page.events) {
+      if (!this.skips(event)) this.outlet.event(revision, new SharedEvent(event));
+    }
+    this.#position = Math.max(this.#position, page.upToRevision);
+    this.outlet.flush();
   }
 
   async #reachState(revision: number): Promise<void> {
@@ -226,7 +244,7 @@ export class Subscription implements LiveSubscriber {
     this.#position = Math.max(this.#position, fanOut.applied);
     this.#live = true;
     fanOut.join(this);
-    this.outlet.live();
+    this.outlet.live(this.accountId);
     this.outlet.flush();
     return true;
   }

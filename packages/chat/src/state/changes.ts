@@ -48,7 +48,10 @@ type CachedRoom = Part<RoomRow, "visibility" | "deleted" | "historyOpenedRevisio
 type CachedMember = Part<
   MemberRow,
   "roomId" | "accountId" | "role" | "joinedRevision" | "hiddenUpToSeq" | "writeForbiddenUntilMs"
->;
+> & {
+  /** How far others are told that it has read. */
+  readonly receiptSeq: number;
+};
 
 /** What the access cache must follow. Applied in order, before the entry's deliveries. */
 export type AccessChange =
@@ -64,7 +67,7 @@ export type AccessChange =
       readonly accountId: number;
       readonly blockedIds: readonly number[];
     }
-  /** For read receipts. The cache does not keep it. */
+  /** A member's new `receiptSeq`. */
   | {
       readonly kind: "read";
       readonly roomId: number;

@@ -220,5 +220,7 @@ export function memberChange(member: MemberRow): AccessChange {
     joinedRevision: member.joinedRevision,
     hiddenUpToSeq: member.hiddenUpToSeq,
     writeForbiddenUntilMs: member.writeForbiddenUntilMs,
+    // The position that joining sets is not a receipt.
+    receiptSeq: member.readRevision > 0 ? member.readSeq : 0,
   };
 }

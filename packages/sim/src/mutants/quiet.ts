@@ -56,11 +56,11 @@ export const QUIET_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "receipts-lost-in-a-move",
-    what: "a client that changes its node without a break does not load the receipts again",
+    what: "a node tells a session that has moved to it the receipts as they were at its start",
     edits: [
       {
-        file: "packages/client/src/features/messages/read-receipts.ts",
-        search: "if (positions.length === 0) this.#loadSoon();",
+        file: "packages/chat/src/access-cache.ts",
+        search: ", receiptSeq: change.seq",
         replacement: "",
       },
     ],

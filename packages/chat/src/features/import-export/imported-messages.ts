@@ -50,12 +50,11 @@ import {
   eraseMessages,
   FOLLOWS,
   markThreadRead,
-  readMarkerEvent,
+  moveReadPosition,
   repliesUpTo,
   storedBody,
   storeMessage,
   summaryWith,
-  unreadInRoom,
 } from "../messages/index.ts";
 import {
   checkMessageKey,
@@ -323,14 +322,12 @@ const markImportRead = logged("markImportRead", ImportOutcome, {
   retryKey: "idempotent",
   apply(context, owner, { roomId, seq }) {
     checkRank(owner, "owner", "import");
-    const { state, revision } = context;
+    const { state } = context;
     const room = importedMessagesOf(state).room(roomId);
     const readSeq = Math.min(seq, room.lastSeq);
     const behind = state.membersOf(roomId).filter((member) => member.readSeq < readSeq);
     for (const member of behind.sort((x, y) => x.accountId - y.accountId)) {
-      state.saveMember(member, { readSeq, readRevision: revision });
-      const counts = unreadInRoom(state, member, room.lastSeq);
-      context.toMember(member, readMarkerEvent(revision, roomId, readSeq, counts));
+      moveReadPosition(context, { room, member }, readSeq);
       markThreadsRead(context, { room, member });
     }
   },

@@ -39,5 +39,5 @@ export {
   markThreadRead,
   summaryWith,
 } from "./threads.ts";
-export { unreadAtSignIn } from "./unread.ts";
-export { readMarkerEvent, repliesUpTo, unreadInRoom } from "./unread-counts.ts";
+export { moveReadPosition, unreadAtSignIn } from "./unread.ts";
+export { repliesUpTo, unreadInRoom } from "./unread-counts.ts";

@@ -1,13 +1,13 @@
 // Read positions, and what is unread in the rooms of an account. unread-counts.ts counts it.
-import { LIMITS, type RoomUnread } from "@parley/protocol";
+import type { RoomUnread } from "@parley/protocol";
 import { checkRoomId, checkSeq } from "../../checks.ts";
 import type { Feature } from "../../feature.ts";
 import { internalRead, read, write } from "../../operation.ts";
 import { VERSIONS_0_1_0 } from "../../releases/0.1.0.ts";
 import { query } from "../../sql/database.ts";
-import { membershipOf } from "../../state/access.ts";
+import { type Membership, membershipOf } from "../../state/access.ts";
 import { since } from "../../state/catch-up.ts";
-import type { Rows } from "../../state/context.ts";
+import type { ApplyContext, Rows } from "../../state/context.ts";
 import type { Counts } from "../../state/views.ts";
 import { NOTHING_UNREAD } from "../../state/views.ts";
 import { followedThreads, markThreadRead } from "./threads.ts";
@@ -28,23 +28,27 @@ const markRead = write("markRead", {
   // The position only grows.
   retryKey: "idempotent",
   apply(context, account, command) {
-    const { state, revision } = context;
     const membership = membershipOf(context, command.roomId, account);
     const { room, member } = membership;
     context.tell("onRead", member);
     if (command.threadRootSeq > 0) return { readSeq: markThreadRead(context, membership, command) };
     const seq = Math.min(command.seq, room.lastSeq);
-    if (seq > member.readSeq) {
-      state.saveMember(member, { readSeq: seq, readRevision: revision });
-      const counts = unreadInRoom(state, member, room.lastSeq);
-      context.toMember(member, readMarkerEvent(revision, room.id, seq, counts));
-      if (!account.readsHidden && room.memberCount <= LIMITS.receiptMembersMax) {
-        context.changes.push({ kind: "read", roomId: room.id, accountId: account.id, seq });
-      }
-    }
+    if (seq > member.readSeq) moveReadPosition(context, membership, seq);
     return { readSeq: member.readSeq };
   },
 });
+
+export function moveReadPosition(
+  context: ApplyContext,
+  { room, member }: Membership,
+  seq: number,
+): void {
+  const { state, revision } = context;
+  state.saveMember(member, { readSeq: seq, readRevision: revision });
+  const counts = unreadInRoom(state, member, room.lastSeq);
+  context.toMember(member, readMarkerEvent(revision, room.id, seq, counts));
+  context.changes.push({ kind: "read", roomId: room.id, accountId: member.accountId, seq });
+}
 
 const unread = read("unread", { answer: (context, { id }) => unreadOf(context, id) });
 

@@ -29,6 +29,8 @@ interface Room {
   loading?: boolean;
   /** Something happened while it was being loaded. */
   again?: boolean;
+  /** The present node has told all positions, so none is missing. */
+  isComplete?: boolean;
 }
 
 /**
@@ -80,11 +82,14 @@ export class RoomReaders extends View {
     };
   }
 
-  /** Receipts are lost until the new subscription has caught up, so the rooms are loaded then. */
+  /** Receipts are lost until a subscription has caught up, and not every node then tells all. */
   #phase(isOnline: boolean): void {
     if (isOnline === this.#isOnline) return;
     this.#isOnline = isOnline;
-    if (!isOnline) return;
+    if (!isOnline) {
+      for (const room of this.#rooms.values()) room.isComplete = false;
+      return;
+    }
     for (const [roomId, room] of this.#rooms) {
       if (room.members === undefined && !room.loading) void this.#load(roomId, room);
     }
@@ -92,16 +97,23 @@ export class RoomReaders extends View {
   }
 
   #loadSoon(): void {
-    this.#settling.set(TIMING.receiptsSettleMs, () => this.#loadAll());
+    this.#settling.set(TIMING.receiptsSettleMs, () => {
+      for (const [roomId, room] of this.#rooms) if (!room.isComplete) void this.#load(roomId, room);
+    });
   }
 
-  #take({ roomId, positions }: ReadReceipts): void {
+  #take({ roomId, positions, complete }: ReadReceipts): void {
     const room = this.#rooms.get(roomId);
     if (room === undefined) return;
-    // The subscription has caught up, perhaps without the client ever being offline.
-    if (positions.length === 0) this.#loadSoon();
+    if (complete) room.isComplete = true;
+    else if (positions.length === 0) {
+      // It has caught up at a node of 0.3.0, perhaps without ever being offline.
+      room.isComplete = false;
+      this.#loadSoon();
+    }
     const moved = new Map(positions.map(({ accountId, seq }) => [accountId, seq]));
-    const readers = room.readers.map((reader) => {
+    const kept = room.readers.filter(({ accountId }) => !complete || moved.has(accountId));
+    const readers = kept.map((reader) => {
       const seq = moved.get(reader.accountId) ?? 0;
       moved.delete(reader.accountId);
       return seq > reader.seq ? { ...reader, seq } : reader;
@@ -112,7 +124,7 @@ export class RoomReaders extends View {
       if (seq !== undefined) readers.push({ accountId, username, seq });
       moved.delete(accountId);
     }
-    if (readers.some((reader, at) => reader !== room.readers[at])) {
+    if (kept.length < room.readers.length || readers.some((one, at) => one !== kept[at])) {
       room.readers = readers;
       this.changed();
     }
