@@ -289,7 +289,7 @@ const importMembers = write("importMembers", {
 const importFollowers = write("importFollowers", {
   since: STATE_VERSION_0_4_0,
   costUs: 5_000,
-  retryKey: "idempotent",
+  retryKey: everyField,
   check(command) {
     checkRoomId(command);
     checkCount(command.followers);
