@@ -4,6 +4,7 @@ import { text } from "node:stream/consumers";
 import { newSecret, type ParleyClient, SINCE_0_4_0 } from "@parley/client";
 import { LANGUAGES, type Language, TAGS } from "@parley/languages";
 import { catalogueOf } from "@parley/languages/read";
+import { AccountRole } from "@parley/protocol";
 import type { Page } from "playwright-core";
 import { SMTPServer } from "smtp-server";
 import { describe, expect, type TestContext, test, vi } from "vitest";
@@ -237,6 +238,23 @@ describe.skipIf(CHROMIUM === undefined)("languages", { timeout: 300_000, concurr
     stage.cluster.kill(1);
     await page.reload();
     await page.locator('html[lang="ja"]').waitFor();
+  });
+
+  test("a room's notice that its bot has stopped is translated", {
+    tags: "slow",
+  }, async (context) => {
+    const { stage, owner, roomId } = await team(context);
+    const leaver = await sdkPerson(stage.cluster, "lea");
+    context.onTestFinished(() => leaver.close());
+    await owner.call("setAccountRole", { username: "lea", role: AccountRole.ACCOUNT_ROLE_ADMIN });
+    const botId = (await leaver.call("createBot", { name: "robo" })).account?.id ?? 0;
+    await leaver.call("createBotToken", { botId, kind: 1, secret: newSecret() });
+    await owner.call("inviteMember", { roomId, username: "robo" });
+    await owner.call("setProfileDetails", { language: "de" });
+    await owner.call("setAccountRole", { username: "lea", role: AccountRole.ACCOUNT_ROLE_GUEST });
+    const { page, context: browser } = await stage.browserOf(owner, { path: `/r/${roomId}` });
+    context.onTestFinished(() => browser.close());
+    await page.locator(".body", { hasText: sayerOf("de")("server.botStopped") }).waitFor();
   });
 
   test("an unknown locale and a missing catalogue give English, and pt-PT gives Portuguese", async (context) => {

@@ -122,6 +122,11 @@ export const english = {
   "server.botCommand": "A command has 1–32 letters, digits, - and _.",
   "server.botTwice": "A command is named twice.",
   "server.botAdopt": "This bot reads rooms that you can't. Only the instance owner can adopt it.",
+  "server.webhookStopped":
+    "This webhook has stopped, because the person who set it up has lost access. An admin can keep or replace it.",
+  "server.botStopped":
+    "This bot has stopped, because the person who set it up has lost access. An admin can adopt it.",
+  "server.botAdopted": "This bot now belongs to {name}, who can read what it reads.",
   "server.webhooks": "A room can have {count} webhooks. Delete one first.",
   "server.manyBots": "You can make {count} bots and webhooks. Delete one first.",
   "server.requestUrl": "A request URL begins with http.",

@@ -1,6 +1,7 @@
 // A bot's credentials work while their issuer has access (P13). Tokens are checked without a query,
 // so each change of an issuer's standing pauses or resumes them at once.
 import { encode, messageOf, ParleyError, RoomRemovalReason, SendCommand } from "@parley/protocol";
+import { NOTICE_PREFIX } from "@parley/protocol/text";
 import { checkId, checkRank, denied, ensure, isId } from "../../checks.ts";
 import type { Feature } from "../../feature.ts";
 import { everyField, write } from "../../operation.ts";
@@ -31,7 +32,7 @@ import {
   saveCredential,
   wasRemoved,
 } from "../identity/index.ts";
-import { changeLater, LATER, type LaterRow, NOTICE_PREFIX } from "../messages/index.ts";
+import { changeLater, LATER, type LaterRow } from "../messages/index.ts";
 import { exitRoom } from "../rooms/index.ts";
 import { credentialKindOf, stopIfUnreachable } from "./bot-tokens.ts";
 import { checkBotCount } from "./bots.ts";

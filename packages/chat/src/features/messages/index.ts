@@ -18,7 +18,7 @@ export {
 export { additionOf, NOTICES, type NoticeRow } from "./notices.ts";
 export { quotedBy } from "./quoted.ts";
 export { REACTIONS } from "./reactions.ts";
-export { dueLater, laterView, NOTICE_PREFIX, schedule } from "./scheduled.ts";
+export { dueLater, laterView, schedule } from "./scheduled.ts";
 export {
   changeLater,
   LATER,

@@ -9,6 +9,7 @@ import {
   SendCommand,
   SendResponse,
 } from "@parley/protocol";
+import { NOTICE_PREFIX } from "@parley/protocol/text";
 import { accountDeactivated, checkSeq, ensure, isId, isWhole, limitReached } from "../../checks.ts";
 import { erasedWithAccount, type Feature } from "../../feature.ts";
 import { erasedByAge, erasedWithRoom, SWEPT_ROWS_MAX } from "../../life-cycle.ts";
@@ -50,8 +51,6 @@ const PAST_MS_MAX = 60_000;
 const DUE_AT_ONCE_MAX = 100;
 /** It sorts before the SDK's ids, which keeps the author's sends cheap; see `MessageStore`. */
 const ID_PREFIX = "#later-";
-/** Of what the cluster says in a bot's name, which the bot must not cancel. */
-export const NOTICE_PREFIX = "#paused-";
 const REMINDER: Line = {
   what: "The reminder",
   subject: "reminder",
@@ -174,6 +173,7 @@ const removeLater = write("removeLater", {
   retryKey: ({ id }) => [id],
   apply(context, account, { id }) {
     const row = ownRow(context, account, id);
+    // A bot must not cancel what the cluster says in its name.
     if (row.send !== null && messageIn(row).clientMessageId.startsWith(NOTICE_PREFIX))
       throw noItem();
     discard(context, row);
