@@ -2,7 +2,7 @@ import { LIMITS } from "@parley/protocol";
 import { Assistant } from "@slack/bolt";
 import { expect, onTestFinished, test } from "vitest";
 import type { Scene } from "./scene.ts";
-import { ASSISTANT, ephemeralsOf, plain, withBot, wordOf } from "./workspace.ts";
+import { ASSISTANT, ephemeralsOf, listening, plain, withBot, wordOf } from "./workspace.ts";
 
 export function assistantTests(scene: Scene): void {
   test("Bolt's assistant takes a direct message, shows its status, and streams into a thread", async () => {
@@ -46,7 +46,8 @@ export function assistantTests(scene: Scene): void {
 
   test("200 tokens are a few log entries, and people see the answer before it ends", async () => {
     const { ann, server } = scene;
-    const { web, roomId, roomName } = await withBot(ann, server.http);
+    const { web, bolt, roomId, roomName } = await withBot(ann, server.http);
+    const events = await listening(bolt());
     const { channel = "", ts: thread_ts = "" } = await web.chat.postMessage({
       channel: roomName,
       text: "Count",
@@ -61,6 +62,25 @@ export function assistantTests(scene: Scene): void {
     expect((await answer())?.version).toBeLessThanOrEqual((performance.now() - beganMs) / 500 + 1);
     const { message } = await web.chat.stopStream({ channel, ts, markdown_text: "." });
     expect(message?.text).toBe(`${words.join("")}.`);
+    await ann.send(roomId, "Thanks");
+    await expect.poll(() => events.at(-1)?.text).toBe("Thanks");
+    expect(events.filter(({ subtype }) => subtype === "message_changed")).toHaveLength(1);
+  });
+
+  test("a stream that is left full ends by itself too", async () => {
+    const { web, roomName } = await withBot(scene.ann, scene.server.http);
+    const root = await web.chat.postMessage({ channel: roomName, text: "Go" });
+    const { channel = "", ts: thread_ts = "" } = root;
+    const { ts = "" } = await web.chat.startStream({ channel, thread_ts });
+    const append = (length: number) =>
+      wordOf(web.chat.appendStream({ channel, ts, markdown_text: "a".repeat(length) }));
+    for (let length = 16_384; length >= 16; length /= 2) await append(length);
+    expect(await append(16)).toBe("msg_too_long");
+    const { streamIdleMsMax } = LIMITS;
+    Object.assign(LIMITS, { streamIdleMsMax: 50 });
+    onTestFinished(() => void Object.assign(LIMITS, { streamIdleMsMax }));
+    expect(await append(1)).toBe("ok");
+    await expect.poll(() => append(16)).toBe("message_not_in_streaming_state");
   });
 
   test("a stream that never ends keeps its words, and says that it is unfinished", async () => {

@@ -1,4 +1,5 @@
 import { addBotToken, BotTokenKind, listBots } from "@parley/client";
+import { AccountRole, LIMITS } from "@parley/protocol";
 import { expect, test } from "vitest";
 import type { Scene } from "./scene.ts";
 import { withBot, wordOf } from "./workspace.ts";
@@ -6,8 +7,8 @@ import { withBot, wordOf } from "./workspace.ts";
 const HOME = "https://app.example.com/slack/back";
 
 export function oauthTests(scene: Scene): void {
-  async function installable() {
-    const made = await withBot(scene.ann, scene.server.http);
+  async function installable(maker = scene.ann) {
+    const made = await withBot(maker, scene.server.http);
     const { account, applyManifest, webWith } = made;
     await applyManifest({
       oauth_config: { redirect_urls: [HOME], scopes: { bot: ["users:read"] } },
@@ -15,7 +16,7 @@ export function oauthTests(scene: Scene): void {
     const kind = BotTokenKind.BOT_TOKEN_KIND_CLIENT_SECRET;
     const client_secret = await addBotToken(scene.ann, account, { kind });
     const client = { client_id: String(account.id), client_secret };
-    const authorize = (redirectUri = "", admin = scene.ann) =>
+    const authorize = (redirectUri = "", admin = maker) =>
       admin.call("authorizeApp", { botId: account.id, redirectUri });
     const exchange = (more: object) => webWith("").oauth.v2.access({ ...client, ...more });
     return { ...made, client, authorize, exchange };
@@ -39,6 +40,20 @@ export function oauthTests(scene: Scene): void {
     await scene.ann.call("revokeBotToken", { tokenId: bot?.tokens.at(-1)?.id ?? 0 });
     expect(await wordOf(exchange({ code }))).toBe("code_already_used");
     expect(await wordOf(web.auth.test())).toBe("invalid_auth");
+  });
+
+  test("a code ends with its time, and with its admin's role", async ({ onTestFinished }) => {
+    const { ann, bob } = scene;
+    const setRole = (role: AccountRole) => ann.call("setAccountRole", { username: "bob", role });
+    await setRole(AccountRole.ACCOUNT_ROLE_ADMIN);
+    const { authorize, exchange } = await installable(bob);
+    const { code } = await authorize();
+    const { appCodeMsMax } = LIMITS;
+    Object.assign(LIMITS, { appCodeMsMax: -60_000 });
+    onTestFinished(() => void Object.assign(LIMITS, { appCodeMsMax }));
+    const late = await wordOf(exchange({ code: (await authorize()).code }));
+    await setRole(AccountRole.ACCOUNT_ROLE_MEMBER);
+    expect([late, await wordOf(exchange({ code }))]).toEqual(["code_expired", "access_denied"]);
   });
 
   test("a foreign redirect URI gets no code, and neither does a member", async () => {

@@ -83,7 +83,9 @@ export function teachTickets(app: App): object[] {
     const view = modal("help", "Help", { type: "section", text: plain("Say what you saw.") });
     await app.client.views.push({ trigger_id: Reflect.get(body, "trigger_id"), view });
   });
-  app.options("it", ({ ack, body }) => ack({ options: [option(`${body.value}-api :tada:`)] }));
+  app.options("it", async ({ ack, body }) => {
+    if (body.value !== "hang") await ack({ options: [option(`${body.value}-api :tada:`)] });
+  });
   app.view("ticket", async ({ ack, view: { state }, body }) => {
     if (state.values.Title?.it?.value === "bug") {
       return await ack({ response_action: "errors", errors: { Title: "Say more than that." } });

@@ -1,4 +1,4 @@
-import { AppUse } from "@parley/protocol";
+import { AppUse, LIMITS } from "@parley/protocol";
 import { expect, test } from "vitest";
 import type { Scene } from "./scene.ts";
 import { input, modal, option } from "./ticket-app.ts";
@@ -121,5 +121,34 @@ export function viewTests(scene: Scene): void {
       text: "filed",
     });
     expect(await history()).toMatchObject([{ body: "filed" }]);
+  });
+
+  test("the app gets no URL for a room in which the person is muted", async () => {
+    const { ann, bob, server } = scene;
+    const { web, bolt, roomId, roomName } = await withBot(ann, server.http, ["go"]);
+    await ann.call("inviteMember", { roomId, username: "bob" });
+    const bodies = await listening(bolt());
+    await bob.call("runCommand", { roomId, name: "go" });
+    const initial_channel = (await web.conversations.info({ channel: roomName })).channel?.id;
+    const picker = input("to", "channels_select", { initial_channel, response_url_enabled: true });
+    await web.views.open({
+      trigger_id: String(bodies[0]?.trigger_id),
+      view: modal("m", "M", picker),
+    });
+    await ann.call("muteMember", { roomId, username: "bob", muted: true });
+    const viewId = (await bob.call("listApps")).modals[0]?.id ?? 0;
+    await bob.call("useApp", { use: SUBMIT, viewId });
+    expect(bodies.at(-1)).toMatchObject({ type: "view_submission", response_urls: [] });
+  });
+
+  test("a trigger that has expired gets Slack's word", async ({ onTestFinished }) => {
+    const { web, bolt, roomId } = await withBot(scene.ann, scene.server.http, ["go"]);
+    const bodies = await listening(bolt());
+    const { triggerMsMax } = LIMITS;
+    Object.assign(LIMITS, { triggerMsMax: -60_000 });
+    onTestFinished(() => void Object.assign(LIMITS, { triggerMsMax }));
+    await scene.ann.call("runCommand", { roomId, name: "go" });
+    const late = { trigger_id: String(bodies[0]?.trigger_id), view: modal("m", "M") };
+    expect(await wordOf(web.views.open(late))).toBe("expired_trigger_id");
   });
 }

@@ -103,6 +103,11 @@ describe.skipIf(CHROMIUM === undefined)(
       await owner.send(roomId, "The tap drips");
       await actOn(page.locator(".message", { hasText: "The tap drips" }), "Make a ticket of it");
       expect(await form.getByLabel("Title").inputValue()).toBe("The tap drips");
+      const service = page.getByRole("combobox", { name: "Service" });
+      await service.fill("hang");
+      await page.getByText("The bot didn't answer.").waitFor();
+      expect(await service.inputValue()).toBe("hang");
+      await choose(page, "Service", "tap", "tap-api 🎉");
       await form.getByLabel("Details").fill("never mind");
       await confirming(page, () => page.keyboard.press("Escape"));
       await form.waitFor({ state: "detached" });

@@ -122,13 +122,15 @@ async function shortcutOf(
   return { type: "message_action", ...common, ...place, message, message_ts: message?.ts };
 }
 
-/** For each picker of a room that has `response_url_enabled`. */
+/** For each picker of a room that has `response_url_enabled`, unless the person is muted there. */
 function responseUrlsOf(bot: Bot, interaction: Interaction, { values }: UseAppRequest) {
   const source = sourceOf(interaction);
   const pickers = values.filter(({ blockId, elementId, values: [room] }) => {
     const { type, response_url_enabled } = elementIn(source, blockId, elementId);
+    const member = bot.bots.accessCache.membership(Number(room), interaction.accountId);
     return (
       room &&
+      (member?.writeForbiddenUntilMs ?? 0) <= bot.bots.clock.wallMs() &&
       isTrue(response_url_enabled) &&
       /^(?:conversations|channels)_select$/.test(textOf(type))
     );

@@ -19,6 +19,8 @@ const UNFINISHED = {
   type: "context",
   elements: [{ type: "plain_text", text: "The app did not finish this answer." }],
 };
+/** An open stream leaves room for that note. */
+const OPEN_BYTES_MAX = LIMITS.postSourceBytesMax - 256;
 
 type Place = Pick<Message, "id" | "roomId" | "seq">;
 
@@ -29,9 +31,8 @@ const looks = new WeakMap<Bot["bots"], Map<number, { timer: Timer; delayMs: numb
 export function grown(before: Fields, chunks: readonly Fields[], pieceCount?: number): Source {
   const blocks = withChunks(sourceOf(before).blocks ?? [], chunks).filter(isWritten);
   const source = { ...sourceOf({ ...before, text: "", blocks }), pieceCount };
-  if (Buffer.byteLength(JSON.stringify(source)) > LIMITS.postSourceBytesMax) {
-    throw new SlackError("msg_too_long");
-  }
+  const bytesMax = pieceCount === undefined ? LIMITS.postSourceBytesMax : OPEN_BYTES_MAX;
+  if (Buffer.byteLength(JSON.stringify(source)) > bytesMax) throw new SlackError("msg_too_long");
   return { ...source, text: source.text.trim() === "" ? NO_WORDS : source.text };
 }
 
@@ -92,13 +93,14 @@ async function store(
     if (written === undefined) return post;
     const { body, card, source } = await contentFor(bot, written, {});
     const { version } = post.message;
+    const partial = written.pieceCount !== undefined;
     try {
-      await bots.call("updatePost", { roomId, seq, body, card, source, version }, caller);
+      await bots.call("updatePost", { roomId, seq, body, card, source, version, partial }, caller);
     } catch (cause) {
       if (cause instanceof ParleyError && cause.reason === "VERSION_CONFLICT") continue;
       throw cause;
     }
-    if (written.pieceCount === undefined) forget(bot, messageId);
+    if (!partial) forget(bot, messageId);
     return { ...post, source };
   }
 }

@@ -82,7 +82,7 @@ export class BotKeeper {
     const stores = ["beep b", "beep bee"].map((body) =>
       visitor.ask(
         "updatePost",
-        { roomId, seq, body, version: 0, requestId: visitor.uuid() },
+        { roomId, seq, body, version: 0, partial: body === "beep b", requestId: visitor.uuid() },
         `xoxb-${SECRET}`,
       ),
     );

@@ -23,6 +23,7 @@ import { accountView } from "../../state/views.ts";
 import { BOTS, CACHED_BOTS } from "../identity/index.ts";
 import { hand } from "./interactions.ts";
 import { postAt } from "./post-reads.ts";
+import { checkMayWrite } from "./posts.ts";
 import { checkedValues } from "./view-values.ts";
 import { noView, shownView, viewsOf } from "./views.ts";
 
@@ -113,6 +114,7 @@ async function runShortcut(use: Use): Promise<Answer> {
     if (!post || post.message.deleted || !node.accessCache.isMember(roomId, id)) throw notOffered();
     threadRootSeq = post.message.threadRootSeq;
   }
+  checkMayWrite(node, roomId, actor);
   return await hand(node, { ...asked, roomId, seq, threadRootSeq }, request.requestId);
 }
 

@@ -4,6 +4,7 @@ import { AuthorizeAppResponse, type BotScope, encode, LIMITS, ParleyError } from
 import { hexOf, NO_BYTES } from "../../bytes.ts";
 import { checkId, checkRank } from "../../checks.ts";
 import type { Feature } from "../../feature.ts";
+import { DEFAULT_SCOPES } from "../../grants.ts";
 import { internalRead, served } from "../../operation.ts";
 import type { AccountRow } from "../../state/tables.ts";
 import { BOTS, checkMayReadAs } from "../identity/index.ts";
@@ -41,7 +42,9 @@ const authorizeApp = served("authorizeApp", async (node, request, caller, actor)
   const refusal = node.accessCache.refusal(accountId, sessionId);
   if (refusal !== undefined) throw refusal;
   const manifest = await node.reads.ask(manifestForAdmin, { accountId, botId }, caller);
-  const { scopes = [], redirectUrls = [] } = manifest ?? {};
+  const redirectUrls = manifest?.redirectUrls ?? [];
+  // A token for which none are named gets these, so the admin must see them.
+  const scopes = manifest?.scopes.length ? manifest.scopes : [...DEFAULT_SCOPES];
   const target = redirectUri || (redirectUrls[0] ?? "");
   if (!redirectUrls.some((url) => isAtOrBelow(target, url))) {
     throw new ParleyError("BAD_REDIRECT", "The app's manifest does not name this redirect URL.");

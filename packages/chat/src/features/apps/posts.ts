@@ -98,7 +98,8 @@ const schedulePost = write("schedulePost", {
 });
 
 const updatePost = write("updatePost", {
-  since: ({ version }) => (version === undefined ? STATE_VERSION_0_3_0 : STATE_VERSION_0_4_0),
+  since: ({ version, partial }) =>
+    (version ?? partial) === undefined ? STATE_VERSION_0_3_0 : STATE_VERSION_0_4_0,
   isRateLimited: true,
   prepare: ({ requestId: _, ...request }) => ({ ...request, ...contentOf(request) }),
   normalise: (draft) => ({ ...draft, body: validateBody(draft.body) }),
@@ -108,13 +109,14 @@ const updatePost = write("updatePost", {
     checkContent(command);
   },
   retryKey: ({ roomId, seq, body, card }) => [roomId, seq, body, contentHash([card])],
-  apply(context, account, { roomId, seq, body, card, source, version }) {
+  apply(context, account, { roomId, seq, body, card, source, version, partial }) {
     checkBot(account);
     const { room, row } = editable(context, account, roomId, seq);
     if (version !== undefined && version !== row.version) {
       throw new ParleyError("VERSION_CONFLICT", "The message has changed meanwhile.");
     }
-    rewrite(context, room, row, { body, card: orNull(card), source, attachments: row.attachments });
+    const content = { body, card: orNull(card), source, attachments: row.attachments };
+    rewrite(context, room, row, content, partial);
   },
 });
 

@@ -168,6 +168,8 @@ test("P12: a shortcut hands over only a message that both can read, and a guest 
   await quote(roomId);
   expect(app.heard).toMatchObject([{ roomId, seq: 1 }]);
   expect((await cy.call("listApps")).apps).toMatchObject([{ roomIds: [roomId] }]);
+  await ann.call("muteMember", { roomId, username: "bob", muted: true });
+  expect(await quote(roomId)).toBe("MUTED");
 });
 
 test("P15: a deleted bot's views go, and their people are told", async () => {

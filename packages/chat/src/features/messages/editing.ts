@@ -94,9 +94,10 @@ export function rewrite(
   room: RoomRow,
   row: MessageRow,
   content: Pick<MessageRow, "body" | "card" | "source" | "attachments">,
+  isPartial = false,
 ): Message {
   const { authorId: byId, body: detail } = row;
-  context.tell("onMessageAction", { kind: "edited", message: row, byId, detail });
+  if (!isPartial) context.tell("onMessageAction", { kind: "edited", message: row, byId, detail });
   return context.publishMessage(room, row, {
     ...content,
     body: storedBody(context, content.body),

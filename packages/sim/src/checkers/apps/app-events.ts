@@ -101,7 +101,7 @@ export class AppEvents implements Checker {
       op?.$case === "fireLater" ||
       op?.$case === "send" ||
       op?.$case === "post" ||
-      op?.$case === "updatePost" ||
+      (op?.$case === "updatePost" && !op.value.partial) ||
       op?.$case === "react"
     ) {
       const roomId = op.$case === "fireLater" ? this.#scheduled.get(op.value.id) : op.value.roomId;
