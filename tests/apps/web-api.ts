@@ -111,7 +111,8 @@ export function webApiTests(scene: Scene): void {
 
     const seen = await ephemeralsOf(scene.ann);
     await web.chat.postEphemeral({ channel: roomName, user, text: "only you" });
-    await expect.poll(() => seen).toMatchObject([{ body: "only you" }]);
+    await web.chat.postEphemeral({ channel: user, user, text: "between us" });
+    await expect.poll(() => seen).toMatchObject([{ body: "only you" }, { body: "between us" }]);
     const toOutsider = web.chat.postEphemeral({ channel: roomName, user: outsider, text: "a" });
     expect(await wordOf(toOutsider)).toBe("user_not_in_channel");
     expect(await history()).toEqual([]);

@@ -1,12 +1,12 @@
 // Writing, changing and deleting messages.
-import { isAbsent } from "@parley/slack/values";
+import { isAbsent, textOf } from "@parley/slack/values";
 import { channelOf, contentFor, namedPost, ownRoom, requiredPerson } from "../call.ts";
 import { sourceOf, storedSource } from "../content.ts";
 import { type Method, method, NO_EFFECT, USED } from "../declare.ts";
 import { SlackError, saying } from "../errors.ts";
 import { tsOf, tsOfEphemeral } from "../ids.ts";
 import { messageOf, permalinkOf } from "../objects.ts";
-import { postSource, roomToPostIn, threadOf } from "../posting.ts";
+import { isPerson, postSource, roomToPostIn, threadOf } from "../posting.ts";
 
 export const CONTENT = {
   ...{ channel: USED, text: USED, blocks: USED, attachments: USED, markdown_text: USED },
@@ -40,7 +40,8 @@ export const CHAT_METHODS: readonly Method[] = [
     async (call) => {
       const { bots, caller, args } = call;
       await bots.becomeCurrent(caller);
-      const roomId = await ownRoom(call, args.channel);
+      const channel = textOf(args.channel);
+      const roomId = await (isPerson(channel) ? roomToPostIn : ownRoom)(call, channel);
       const { accountId } = requiredPerson(call, args.user);
       const { body, card } = await contentFor(call, sourceOf(args), args);
       if (body === "") throw new SlackError("no_text");
