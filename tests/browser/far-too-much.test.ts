@@ -159,6 +159,8 @@ describe.skipIf(CHROMIUM === undefined)("far too much", { tags: "slow", timeout:
     await page.keyboard.press("Enter");
     await page.getByRole("heading", { name: "room 0777" }).waitFor();
     expect(await longest()).toBeLessThan(TASK_MS_MAX);
+    const rowTop = async () => (await links.filter({ hasText: "room 0777" }).boundingBox())?.y;
+    await expect.poll(rowTop).toBeLessThan(page.viewportSize()?.height ?? 0);
     // News from many of them at once, while one writes.
     const roomId = Number(/\/r\/(\d+)/.exec(page.url())?.[1]);
     const elsewhere = Array.from({ length: 100 }, (_, at) => roomId - 1 - at);

@@ -1,3 +1,4 @@
+import { ServerFrame } from "@parley/protocol";
 import type { Page } from "playwright-core";
 import { describe, test } from "vitest";
 import { sameStateEverywhere } from "../../harness/oracle.ts";
@@ -13,7 +14,7 @@ import {
   openFirstRoom,
   servingNode,
 } from "../steps/shell.ts";
-import { fromRowMenu } from "../steps/sidebar.ts";
+import { fromRowMenu, fromSidebarMenu } from "../steps/sidebar.ts";
 import { chooseLarge, saved, sendFiles } from "../with-files.ts";
 import { stage } from "./stage.ts";
 
@@ -106,6 +107,34 @@ describe.skipIf(CHROMIUM === undefined)(
       expect([...bea.complaints, ...carl.complaints]).toEqual([]);
       await stage.cluster.restart(serving);
       await stage.dismiss(bea, carl);
+    });
+
+    test("a page that moves does not ask about its push again, and has help from its new node", {
+      tags: "slow",
+    }, async ({ expect, onTestFinished }) => {
+      await stage.cluster.heal();
+      const { page, context } = await stage.member("idris", { room: "pier", hasWorker: true });
+      onTestFinished(() => context.close());
+      const answered: (string | undefined)[] = [];
+      page.on("websocket", (socket) =>
+        socket.on("framereceived", ({ payload }) => {
+          const { replies } = ServerFrame.decode(Buffer.from(payload));
+          answered.push(...replies.map(({ result }) => result?.$case));
+        }),
+      );
+      await page.reload();
+      await expect.poll(() => answered).toContain("getPush");
+      const write = (text: string) => say(page, text).then(() => delivered(page, text));
+      await write("before");
+      const serving = await servingNode(page);
+      stage.cluster.kill(serving);
+      onTestFinished(() => stage.cluster.heal());
+      answered.length = 0;
+      await write("after");
+      const opened = context.waitForEvent("page");
+      await fromSidebarMenu(page, "Help");
+      await (await opened).getByRole("heading", { name: "The Parley manual" }).waitFor();
+      expect(answered).not.toContain("getPush");
     });
 
     test("P7: the node that serves the page is stopped instead: its silence is noticed, and what was typed meanwhile is sent elsewhere", {

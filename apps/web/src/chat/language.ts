@@ -11,6 +11,8 @@ import { keepLoading } from "./network.ts";
 const KEY = "parley:language";
 /** After that, the page begins in English, and changes when its catalogue arrives. */
 const WAIT_MS_MAX = 3_000;
+/** Catalogues come from the page's own node, whose return is not announced. */
+const RETRY_MS = 15_000;
 
 /** The language that the page has now. */
 export const shownLanguage = new ObservableValue<Language>("en");
@@ -29,7 +31,7 @@ function show(language: Language, texts: Catalogue): void {
   void navigator.serviceWorker?.ready.then(({ active }) => active?.postMessage({ language }));
 }
 
-/** Rejects if the catalogue does not load. It is then tried again whenever the network is back. */
+/** Rejects if the catalogue does not load. It is then tried again. */
 function follow(): Promise<void> {
   const language = isPseudo ? "en" : bestLanguage([chosen, ...navigator.languages]);
   const textsOf = async (): Promise<Catalogue> => {
@@ -38,11 +40,15 @@ function follow(): Promise<void> {
   };
   stopLoading();
   return new Promise((resolve, reject) => {
+    const onFailure = (cause: unknown, signal: AbortSignal) => {
+      setTimeout(() => signal.aborted || follow().catch(() => {}), RETRY_MS);
+      reject(cause);
+    };
     stopLoading = keepLoading(async (signal) => {
       const texts = language === "en" ? {} : await textsOf();
       if (!signal.aborted) show(language, texts);
       resolve();
-    }, reject);
+    }, onFailure);
   });
 }
 

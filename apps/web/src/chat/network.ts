@@ -1,10 +1,13 @@
 // What the page does about outages: it names their cause, and loads again when they end.
-import type { ParleyClient } from "@parley/client/browser";
+import { ObservableValue, type ParleyClient } from "@parley/client/browser";
 import { outage } from "../text/problem-text.ts";
 import { Store } from "./store.ts";
 
 /** Fires when loading has a new chance: the network, a node or the quorum is back. */
 const comebacks = new Store();
+
+/** Of the node that the page is connected to, or empty. The page's own node may be down. */
+export const servingOrigin = new ObservableValue("");
 
 /** Refusals that the same request would get again. A wrong clock can be set right. */
 const HOPELESS = ["INVALID_ARGUMENT", "TOO_LARGE", "FILE_NOT_FOUND", "CORRUPT"];
@@ -19,8 +22,9 @@ export function isHopeless(cause: unknown): boolean {
 export function followNetwork(client: Pick<ParleyClient, "state" | "onState">): () => void {
   let before = 0;
   const look = (event?: Event) => {
-    const { phase, hasQuorum } = client.state;
+    const { phase, hasQuorum, address } = client.state;
     const reach = phase === "online" ? 1 + Number(hasQuorum) : 0;
+    servingOrigin.set((reach > 0 && address) || "");
     // A device without a network still reaches the servers that run on it.
     outage.set(reach > 0 ? "" : navigator.onLine ? "unreachable" : "offline");
     const isBack = reach > before || event?.type === "online";

@@ -1,14 +1,16 @@
 // Links to the manual, which every node serves. They open a new tab, and leave the chat as it is.
+import { servingOrigin } from "../chat/network.ts";
 import { type HelpPath, helpFor } from "../text/problem-help.ts";
 import { t } from "../text/texts.ts";
+import { useStore } from "./hooks.ts";
 
 export function openHelp(): void {
-  window.open("/help", "_blank", "noopener");
+  window.open(`${servingOrigin.getSnapshot()}/help`, "_blank", "noopener");
 }
 
 export function HelpLink({ to }: { readonly to: HelpPath }) {
   return (
-    <a className="help-link" href={to} target="_blank" rel="noopener">
+    <a className="help-link" href={useStore(servingOrigin) + to} target="_blank" rel="noopener">
       {t("app.help")}
     </a>
   );

@@ -61,7 +61,10 @@ describe.skipIf(CHROMIUM === undefined)("help", { timeout: 300_000, concurrent: 
   test("a screen of the console, and an error that needs an admin, link to their sections", async ({
     expect,
   }) => {
-    const linkIn = (page: Page) => page.getByRole("link", { name: "Help" }).getAttribute("href");
+    const linkIn = (page: Page) =>
+      page
+        .getByRole("link", { name: "Help" })
+        .evaluate((link: HTMLAnchorElement) => link.pathname + link.hash);
     const owner = await sdkReturns(stage.cluster, OWNER);
     await (await sdkPerson(stage.cluster, "hedy")).close();
     await owner.call("setAccountActive", { username: "hedy", active: false });

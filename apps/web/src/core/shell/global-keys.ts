@@ -38,6 +38,5 @@ function toNeighbour(step: number): void {
   const links = [...document.querySelectorAll<HTMLAnchorElement>(".sidebar a.room")];
   const at = links.findIndex((link) => link.getAttribute("aria-current") === "page");
   const next = links.at(at < 0 ? 0 : (at + step) % links.length);
-  next?.scrollIntoView({ block: "nearest" });
   next?.click();
 }

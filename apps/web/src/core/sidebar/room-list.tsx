@@ -69,6 +69,7 @@ export const RoomList = memo(function RoomList({ openRoomId, run }: RoomListProp
       ? choose({ [FOLDS[name]]: folded })
       : run(() => client.call("saveSection", { sectionId: name, folded }));
   useFocusAfterRoom(openRoomId);
+  useRowInView(openRoomId);
   const buttons: Record<string, ReactNode> = {
     rooms: !useIsGuest() && (
       <>
@@ -161,6 +162,17 @@ function useSections(openRoomId: number, isAiming: boolean, listsAll: boolean) {
   return { sections, sidebar };
 }
 
+const rowOf = (roomId: number) =>
+  document.querySelector<HTMLElement>(`.sidebar .room[href="/r/${roomId}"]`);
+
+/** It waits for the frame, so that opening a room lays the page out only once. */
+function useRowInView(roomId: number): void {
+  useEffect(() => {
+    const frame = requestAnimationFrame(() => rowOf(roomId)?.scrollIntoView({ block: "nearest" }));
+    return () => cancelAnimationFrame(frame);
+  }, [roomId]);
+}
+
 /** A room that closes takes the focus with it. Its row is the place to go on from. */
 function useFocusAfterRoom(openRoomId: number): void {
   useEffect(() => {
@@ -168,8 +180,7 @@ function useFocusAfterRoom(openRoomId: number): void {
     return () => {
       const isLost = document.activeElement === document.body;
       if (!isLost || document.querySelector(".room-page")) return;
-      const row = document.querySelector<HTMLElement>(`.sidebar .room[href="/r/${openRoomId}"]`);
-      row?.focus({ preventScroll: true });
+      rowOf(openRoomId)?.focus({ preventScroll: true });
     };
   }, [openRoomId]);
 }

@@ -38,6 +38,11 @@ function nodesOf({ cluster, positions, unreached }: ParleyClient, ours: number) 
   }));
 }
 
+/** Without a connection, what was last heard of a node no longer holds. */
+function outOfReach(node: NodePicture): NodePicture {
+  return { ...node, isLeader: false, isUnreached: true, position: undefined };
+}
+
 function placeOf(at: number, count: number): { x: number; y: number } {
   const angle = (at / count) * 2 * Math.PI - Math.PI / 2;
   return { x: SIZE / 2 + RADIUS * Math.cos(angle), y: SIZE / 2 + RADIUS * Math.sin(angle) };
@@ -64,10 +69,12 @@ function standingOf(node: NodePicture, hasLeader: boolean): string {
 
 export function ClusterDialog({ onClose }: Closable) {
   const chat = useChat();
-  const { ours, leaderId, term, hasQuorum, happenings } = useStore(clusterWatchOf(chat));
+  const { ours, term, hasQuorum, happenings } = useStore(clusterWatchOf(chat));
   useEffect(() => chat.client.show("positions"), [chat]);
-  const nodes = nodesOf(chat.client, ours);
   const health = useHealth();
+  const known = nodesOf(chat.client, ours);
+  const nodes = health.kind === "reconnecting" ? known.map(outOfReach) : known;
+  const leaderId = nodes.find(({ isLeader }) => isLeader)?.id ?? 0;
   const healthText = useHealthText();
   return (
     <Modal title={t("cluster.title")} onClose={onClose} className="wide cluster">

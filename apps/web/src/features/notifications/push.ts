@@ -57,6 +57,8 @@ export function keepPushing(chat: Chat): () => void {
   const stopping = new AbortController();
   const { signal } = stopping;
   let isQueued = false;
+  /** The servers' copy is replicated, so a move to another node then changes nothing. */
+  let isInLine = false;
   let retry: ReturnType<typeof setTimeout> | undefined;
   const update = async () => {
     if (isQueued) return;
@@ -65,10 +67,11 @@ export function keepPushing(chat: Chat): () => void {
       const registration = await navigator.serviceWorker.ready;
       // Tabs share the subscription, so they take turns.
       await navigator.locks.request("parley:push", { signal }, async () => {
-        isQueued = false;
+        [isQueued, isInLine] = [false, false];
         const state = await reconcile(chat, registration.pushManager);
+        isInLine = state === "ready";
         pushStatus.set(state);
-        if (state !== "ready") return;
+        if (!isInLine) return;
         for (const shown of await registration.getNotifications({ tag: STOPPED_TAG }))
           shown.close();
       });
@@ -76,15 +79,21 @@ export function keepPushing(chat: Chat): () => void {
       if (signal.aborted) return;
       if (pushChoice()) pushStatus.set("unsaved");
       clearTimeout(retry);
-      retry = setTimeout(update, RETRY_MS);
+      retry = setTimeout(updateIfDue, RETRY_MS);
     }
+  };
+  // A call without a node would make the tab skip its turn in a crowd.
+  const updateIfDue = () => {
+    const { phase, hasQuorum } = client.state;
+    if (!isInLine && phase === "online" && hasQuorum) void update();
   };
   let connection = "";
   const stopState = client.onState(({ phase, hasQuorum, account }) => {
     const before = connection;
     connection = [phase, hasQuorum, account?.id, client.stateVersion].join();
-    if (connection !== before && hasQuorum) void update();
+    if (connection !== before) updateIfDue();
   });
+  const stopResets = chat.sync.onReset(update);
   // It fires at once, and then for every notification setting.
   const stopSettings = quietUntil.subscribe(update);
   const onShown = () => !document.hidden && pushChoice() && update();
@@ -95,6 +104,7 @@ export function keepPushing(chat: Chat): () => void {
     stopping.abort();
     clearTimeout(retry);
     stopState();
+    stopResets();
     stopSettings();
     pushStatus.set("unknown");
   };
