@@ -12,8 +12,6 @@ export interface ReadinessParts {
 
 export class Readiness {
   phase: "starting" | "serving" | "stopping" = "starting";
-  /** It is about to stop, so balancers should send it nobody. */
-  isDraining = false;
   readonly #parts: ReadinessParts;
 
   constructor(parts: ReadinessParts) {
@@ -23,7 +21,7 @@ export class Readiness {
   /** What keeps the node from being a full member that new clients can use. */
   get waitingFor(): string | undefined {
     const { node, tls } = this.#parts;
-    if (this.phase === "stopping" || this.isDraining) return "nothing: it is stopping";
+    if (this.phase === "stopping") return "nothing: it is stopping";
     if (tls?.lapse !== undefined) return "a valid certificate";
     return node.condition.waitingFor ?? (this.phase === "starting" ? "its start" : undefined);
   }

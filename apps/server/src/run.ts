@@ -60,6 +60,7 @@ export async function runServer(flags: ServerFlags, more: Partial<ServerOptions>
         logger.error({ event: "diverged" }, `waiting for \`${rejoinCommand(flags)}\``);
         await filesMoved(self.dbPath);
       }
+      if (end === "new settings") await server.drain();
       await server.stop(end === "new settings" ? STOP_GRACE_MS : 0);
       if (end === "removed") pod?.clearPlace();
     } catch (error) {

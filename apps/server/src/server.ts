@@ -185,9 +185,9 @@ export class ParleyServer {
 
   /** Sends a crowd to the other nodes, and meanwhile serves those who are still here. */
   async drain(): Promise<void> {
-    this.#readiness.isDraining = true;
+    const drained = this.#node.drain();
     this.#updateHealth();
-    await this.#node.drain();
+    await drained;
   }
 
   /** Hands leadership over, drains, flushes and closes, in at most a little more than `graceMs`. */

@@ -110,6 +110,7 @@ export class ChatNode {
 
   /** Before a planned stop, it sends a crowd to the other nodes. That takes up to eight seconds. */
   async drain(): Promise<void> {
+    this.#node.announceStop();
     await this.#serving?.services.chat.drain();
   }
 

@@ -21,6 +21,20 @@ async function boot(electionTicks = 30): Promise<[leader: number, number, number
   return [leader, one, other];
 }
 
+test("all hear that a node which drains before its stop is no longer ready", async () => {
+  const ids = await boot();
+  const [, draining] = ids;
+  const readyAt = (at: number) =>
+    cluster.nodes
+      .get(at)
+      ?.replica?.status()
+      .members.find(({ id }) => id === draining)?.ready;
+  await expect.poll(() => ids.map(readyAt)).toEqual([true, true, true]);
+  await cluster.nodes.get(draining)?.drain();
+  expect(await waitsFor(draining)).toContain("stopping");
+  await expect.poll(() => ids.map(readyAt)).toEqual([false, false, false]);
+});
+
 test("P7: the answer waits for an election, and a node without a majority stays ready", async () => {
   const [leader, one, other] = await boot(100);
   const stopping = cluster.nodes.get(leader);

@@ -6,7 +6,7 @@ const READY_SINCE = 22;
 /** A moment's worth at full load. */
 const LAG_MAX = 1_000;
 
-/** Whether it says that it has yet to catch up, or to get its vote. */
+/** Whether it says that it has yet to catch up, or to get its vote, or is about to stop. */
 export function isUnready({ healthy, ready, stateVersion }: Member): boolean {
   return healthy && !ready && stateVersion >= READY_SINCE;
 }

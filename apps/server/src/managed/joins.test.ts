@@ -46,5 +46,6 @@ test("a node restarts for settings after the earlier ones, and not while another
   expect(ofSecond(member(1, "new"), member(3, "old"))).toBe(true);
   expect(ofSecond(member(1, "old"), member(3, "old"))).toBe(false);
   expect(ofSecond(member(1, "new"), member(3, "old", 2_000))).toBe(false);
+  expect(ofSecond(member(1, "new"), { ...member(3, "old"), ready: false })).toBe(false);
   expect(ofSecond(member(1, "old", 60_000), member(3, "old"))).toBe(true);
 });

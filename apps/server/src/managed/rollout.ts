@@ -31,7 +31,7 @@ export function hasTurn(
     id < nodeId && targetRole !== MemberRole.MEMBER_ROLE_WITNESS;
   // A later voter may still be restarting with the settings before these.
   const isClear = (member: Member) =>
-    isEarlier(member) ? isDone(member) : member.healthy || !votes(member);
+    isEarlier(member) ? isDone(member) : (member.healthy && member.ready) || !votes(member);
   return members.every((member) => isClear(member) || isAbsent(member));
 }
 

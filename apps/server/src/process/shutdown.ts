@@ -63,7 +63,10 @@ export function watchProcess(logger: ProcessLogger) {
     process.exit(ExitCode.ok);
   };
   const stopOnSignals = (server: Stoppable): void => {
-    const force = () => process.exit(ExitCode.failure);
+    const force = () => {
+      logger.fatal({ event: "fatal" }, "a second signal; exiting now");
+      process.exit(ExitCode.failure);
+    };
     const signal = onStopSignals((why) => void stop(server, why), force);
     // Without its supervisor, nobody would ever stop this process.
     process.on("disconnect", () => signal("the supervisor is gone"));

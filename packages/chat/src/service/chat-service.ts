@@ -258,10 +258,13 @@ export class ChatService {
 
   /** Before a planned stop: see `SessionRegistry.drain`. A lone node sends nobody away. */
   async drain(): Promise<void> {
-    const { replica, nodeId } = this.#parts;
+    const { replica, nodeId, logger } = this.#parts;
+    const { size: sessions, takeoverMs } = this.#registry;
     const { nodes, members } = replica.view();
     const isHeard = (id: number) => members.some((one) => one.nodeId === id && one.heard);
-    if (nodes.some(({ id }) => id !== nodeId && isHeard(id))) await this.#registry.drain();
+    if (takeoverMs === undefined || !nodes.some(({ id }) => id !== nodeId && isHeard(id))) return;
+    logger.info({ event: "draining", sessions }, "moving sessions to other nodes, for up to 8 s");
+    await this.#registry.drain();
   }
 
   /**

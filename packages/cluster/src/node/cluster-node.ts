@@ -227,6 +227,13 @@ export class ClusterNode<Result extends LogPosition> {
     return this.waitingFor ?? (this.#running && (await writesWaitFor(this.#running)));
   }
 
+  /** Its peers hear at once that it is no longer ready. */
+  announceStop(): void {
+    if (this.#running === undefined) return;
+    this.#running.readiness.isAboutToStop = true;
+    this.#running.choresDueMs = 0;
+  }
+
   /** Undefined until the node serves. */
   metrics(): ClusterMetrics | undefined {
     return this.diverged ? undefined : this.#running && metricsOf(this.#running);

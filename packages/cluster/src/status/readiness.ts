@@ -1,5 +1,5 @@
 // Whether a node has become a full member since it started. Rolling restarts wait for that. It
-// stays ready afterwards, since it serves reads without a majority too (P6).
+// stays ready until its stop, since it serves reads without a majority too (P6).
 import { MemberRole } from "@parley/protocol";
 import type { RawNode } from "@parley/raft";
 import type { ClusterTuning } from "../config.ts";
@@ -19,6 +19,8 @@ interface Needs {
 }
 
 export class Readiness {
+  /** Nobody should count on it, though it may serve for some seconds more. */
+  isAboutToStop = false;
   readonly #node: Needs;
   #hasBeenReady = false;
   /** The first commit index that a leader told this process. */
@@ -29,11 +31,12 @@ export class Readiness {
   }
 
   get isReady(): boolean {
-    return this.#hasBeenReady && this.#node.members.standing !== "removed";
+    return this.#hasBeenReady && !this.isAboutToStop && this.#node.members.standing !== "removed";
   }
 
   /** Why it is not ready yet; undefined if it is. */
   get waitingFor(): string | undefined {
+    if (this.isAboutToStop) return "nothing: it is stopping";
     if (this.#node.members.standing === "removed") {
       return "nothing: it was removed from the cluster";
     }
