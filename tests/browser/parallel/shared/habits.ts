@@ -155,4 +155,19 @@ describe.skipIf(CHROMIUM === undefined)("habits", { timeout: 300_000, concurrent
     await page.locator(".thread-panel").waitFor();
     await stage.dismiss(person);
   });
+
+  test("a typed reaction waits for emoji that load slowly", SLOW, async () => {
+    const person = await stage.member("tortoise", { room: "slow-lane", browser: stage.browser });
+    const { page } = person;
+    await say(page, "look");
+    await delivered(page, "look");
+    await page.clock.install();
+    await page.route("**/assets/iamcal-*", async (route) => {
+      await page.clock.fastForward(4_000);
+      await route.continue();
+    });
+    await Promise.all([page.waitForResponse("**/assets/iamcal-*"), say(page, "+:eyes:")]);
+    await page.locator(".message .reactions").getByText("👀").waitFor();
+    await person.context.close();
+  });
 });

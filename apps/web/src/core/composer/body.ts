@@ -25,7 +25,9 @@ export async function bodyOf(chat: Chat, room: Room, typed: string): Promise<str
 /** `+:eyes:` or `+👀` stands for that reaction to the last message. */
 export async function reactionIn(typed: string): Promise<string | undefined> {
   const [, word = ""] = /^\s*\+(\S{1,70})\s*$/.exec(typed) ?? [];
-  const emoji = await withEmoji(word);
+  // It waits for the table however long that takes, or a usual emoji would be called unknown.
+  const table = /^:.+:$/.test(word) ? await import("../../ui/emoji/emoji.ts") : undefined;
+  const emoji = (await table?.replaceShortcodes(word)) ?? word;
   const isOne = /^[\p{ExtPict}\p{RI}]/u.test(emoji) && firstSign(emoji) === emoji;
   return isOne || /^:[\w+-]+:$/.test(emoji) ? emoji : undefined;
 }
