@@ -37,8 +37,14 @@ export function Security(props: SettingProps) {
       client.call("getOwnPerson"),
       client.call("getRegistration", { withEntrance: true }),
     ]);
-  const { value, reload } = useLoaded(async () => (isUpgraded ? load() : undefined), isUpgraded);
+  const { value, problem, reload } = useLoaded(
+    async () => (isUpgraded ? load() : undefined),
+    isUpgraded,
+  );
   useRefresh(reload, REFRESH_MS);
+  // Sections that came later would push the buttons below them from under the pointer.
+  if (isUpgraded && value === undefined && problem === "")
+    return <Status className="empty" text={t("app.loading")} />;
   const [person, entrance] = [value?.[0].person, value?.[1].entrance];
   const run: Run = (work, done) => props.run(() => work().then(reload), done);
   const hasPassword = person?.hasPassword !== false;
