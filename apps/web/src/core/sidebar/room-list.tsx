@@ -69,7 +69,7 @@ export const RoomList = memo(function RoomList({ openRoomId, run }: RoomListProp
       ? choose({ [FOLDS[name]]: folded })
       : run(() => client.call("saveSection", { sectionId: name, folded }));
   useFocusAfterRoom(openRoomId);
-  useRowInView(openRoomId);
+  useRowInView(openRoomId, sections);
   const buttons: Record<string, ReactNode> = {
     rooms: !useIsGuest() && (
       <>
@@ -166,11 +166,13 @@ const rowOf = (roomId: number) =>
   document.querySelector<HTMLElement>(`.sidebar .room[href="/r/${roomId}"]`);
 
 /** It waits for the frame, so that opening a room lays the page out only once. */
-function useRowInView(roomId: number): void {
+function useRowInView(roomId: number, { all }: Sections): void {
+  const isListed = all.some(({ rows }) => rows.some(({ id }) => id === roomId));
   useEffect(() => {
+    if (!isListed) return;
     const frame = requestAnimationFrame(() => rowOf(roomId)?.scrollIntoView({ block: "nearest" }));
     return () => cancelAnimationFrame(frame);
-  }, [roomId]);
+  }, [roomId, isListed]);
 }
 
 /** A room that closes takes the focus with it. Its row is the place to go on from. */

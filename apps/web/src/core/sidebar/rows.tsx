@@ -58,7 +58,7 @@ const Group = memo(function Group(props: GroupProps) {
   const { ref, isOnScreen } = useIsOnScreen<HTMLDivElement>();
   const [hasOptions, setHasOptions] = useState(at === 0);
   if (isOnScreen && !hasOptions) setHasOptions(true);
-  const hasRows = useDeferredValue(true, at < FIRST_GROUPS || openRoomId !== 0);
+  const hasRows = useDeferredValue(true, at < FIRST_GROUPS) || openRoomId !== 0;
   const height = `${rowRem * rooms.length}rem`;
   return (
     <div
