@@ -271,10 +271,13 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     await root("sendScheduled", { id });
   },
   async "an app shows views, and is away"() {
-    const { world, asRoot, root, by, tries } = await smallWorld();
+    const { world, roomId, asRoot, asAnn, root, ann, by, tries } = await smallWorld();
     const botId = (await asRoot("createBot", { name: "robot" })).account?.id ?? 0;
     await asRoot("createBotToken", { botId, kind: 1, secret: SECRET });
-    const shortcuts = [{ id: "go", name: "Go", about: "", ofMessages: false }];
+    const shortcuts = [
+      { id: "go", name: "Go", about: "", ofMessages: false },
+      { id: "quote", name: "Quote", about: "", ofMessages: true },
+    ];
     await asRoot("updateBot", { botId, manifest: messageOf(AppManifest, { shortcuts }) });
     const [asBot, bot] = [by({ token: `xoxb-${SECRET}` }), tries({ token: `xoxb-${SECRET}` })];
     await root("authorizeApp", { botId });
@@ -282,6 +285,9 @@ const SITUATIONS: Record<string, () => Promise<void>> = {
     await bot("authorizeApp", { botId });
     const shortcut = { use: 2 as const, botId, shortcutId: "go" };
     await root("useApp", shortcut);
+    for (const joiner of [asBot, asAnn]) await joiner("joinRoom", { roomId });
+    await asRoot("muteMember", { roomId, username: "ann", muted: true });
+    await ann("useApp", { ...shortcut, shortcutId: "quote", roomId, seq: 1 });
     let trigger = "";
     const { bots } = world.service;
     bots.link(bots.answering(botId), 1, {
