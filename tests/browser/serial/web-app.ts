@@ -33,8 +33,9 @@ describe.skipIf(CHROMIUM === undefined)(
       await openFirstRoom(ada.page);
       await say(ada.page, "Hello, **world**");
       await delivered(ada.page, "Hello, world");
-      // The last click could be Enter instead.
-      expect(counted.clicks).toBe(3);
+      // The click that opens #general is spared if another test has left messages in a room.
+      const isFirst = (await ada.page.locator(".message[data-seq]").count()) === 1;
+      expect(counted.clicks).toBe(isFirst ? 3 : 2);
       await expect.poll(() => ada.page.locator(".message strong").textContent()).toBe("world");
       await hasNoViolations(ada.page);
       await openCluster(ada.page);

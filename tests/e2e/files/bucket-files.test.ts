@@ -24,8 +24,9 @@ import { until } from "../../harness/until.ts";
 const MIB = 2 ** 20;
 const LARGE_MIB = IS_SOAK ? 2_048 : 128;
 const PEAK_MIB_MAX = 1_024;
+/** `maxRSS` would not do: a process inherits it from the one that started it. */
 const TELL_PEAK =
-  "--import=data:text/javascript,process.on('exit',()=>console.error('peak',process.resourceUsage().maxRSS))";
+  "--import=data:text/javascript,import fs from 'node:fs';process.on('exit',()=>console.error(fs.readFileSync('/proc/self/status','utf8')))";
 const [OLD, FILM] = [new Uint8Array(randomBytes(MIB + 5)), randomBytes(12 * MIB + 7)];
 
 if (MINIO.problem) console.warn(`Skipping files in a bucket: ${MINIO.problem}.`);
@@ -195,7 +196,7 @@ describe.skipIf(MINIO.problem)(
         ...IDS.map((id) => readFileSync(`/proc/${three.servers[id].pid}/status`, "utf8")),
       ];
       const peaks = told.map((text) =>
-        Math.round(Number(/(?:peak|VmHWM:)\D+(\d+)/.exec(text)?.[1]) / 1_024),
+        Math.round(Number(/VmHWM:\D+(\d+)/.exec(text)?.[1]) / 1_024),
       );
       console.info(`Peak MiB for ${LARGE_MIB} MiB, of send, save and the nodes: ${peaks}`);
       expect(Math.max(...peaks)).toBeLessThan(PEAK_MIB_MAX);

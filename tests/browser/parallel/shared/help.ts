@@ -14,10 +14,10 @@ describe.skipIf(CHROMIUM === undefined)("help", { timeout: 300_000, concurrent: 
   test("the menu leads to the manual, which searches, fits a phone, and asks no other host", async ({
     expect,
   }) => {
-    const hal = await stage.member("hal", { hasWorker: true });
-    await hal.page.waitForFunction(() => navigator.serviceWorker.controller !== null);
-    const opened = hal.context.waitForEvent("page");
-    await fromSidebarMenu(hal.page, "Help");
+    const hollis = await stage.member("hollis", { hasWorker: true });
+    await hollis.page.waitForFunction(() => navigator.serviceWorker.controller !== null);
+    const opened = hollis.context.waitForEvent("page");
+    await fromSidebarMenu(hollis.page, "Help");
     const help = await opened;
     await help.getByRole("heading", { name: "The Parley manual" }).waitFor();
     const { origin } = new URL(help.url());
@@ -55,7 +55,7 @@ describe.skipIf(CHROMIUM === undefined)("help", { timeout: 300_000, concurrent: 
     expect(asked.filter((url) => !url.startsWith(`${origin}/help`))).toEqual([]);
     expect(complaints).toEqual([]);
     expect(await help.evaluate(async () => (await caches.match("/help"))?.url)).toBeUndefined();
-    await hal.context.close();
+    await hollis.context.close();
   });
 
   test("a screen of the console, and an error that needs an admin, link to their sections", async ({
