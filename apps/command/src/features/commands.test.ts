@@ -338,10 +338,9 @@ describe("commands for scripts", { tags: "slow" }, () => {
       expect(wrong.code).toBe(5);
       expect((await run(["send"])).code).toBe(2);
       const closed = `127.0.0.1:${await freePort()}`;
-      for (const command of ["status", "rooms"]) {
-        const started = ["--server", closed, "--timeout", "1", "--username", "ann"];
-        const flags = command === "status" ? started.slice(0, 4) : [...started, "--password", "x"];
-        const unreachable = await run([command, ...flags]);
+      // `status` fails at once. On a busy machine, a short deadline would come before the refusal.
+      for (const command of ["status", "rooms --username ann --password x --timeout 1"]) {
+        const unreachable = await run([...command.split(" "), "--server", closed]);
         expect(unreachable.code, command).toBe(4);
         expect(unreachable.stderr).toMatch(/Can't reach a server at/);
       }
