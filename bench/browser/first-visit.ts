@@ -8,8 +8,13 @@ import { median } from "../stats.ts";
 const ROUNDS = 3;
 const WAIT_MS_MAX = 300_000;
 const ORIGIN = `https://${DOMAIN}`;
-/** Machine 1 serves. Machine 2 runs nothing, and machine 3 is unplugged. */
-const FIRST = { runs: 1, "refuses connections": 2, "is silent": 3 };
+/** Machine 1 serves. Machine 2 runs nothing, and machines 3 and 4 are unplugged. */
+const FIRST = {
+  runs: [],
+  "refuses connections": [2],
+  "is silent": [3],
+  "and the second are silent": [3, 4],
+};
 
 async function secondsOf(visit: () => Promise<unknown>): Promise<number> {
   const startMs = performance.now();
@@ -17,15 +22,17 @@ async function secondsOf(visit: () => Promise<unknown>): Promise<number> {
   return Math.round((performance.now() - startMs) / 100) / 10;
 }
 
-const net = await SmallInternet.make([1, 2, 3]);
+const net = await SmallInternet.make([1, 2, 3, 4]);
 try {
   await net.openAuthority();
   await net.point(DOMAIN, [1]);
   const settings = net.save("s.yaml", `https: {acme: {directory: "${DIRECTORY}"}}`);
   await net.server(1).setUp("init", "--domain", DOMAIN, "--settings", settings);
   await until(async () => (await net.curl(ORIGIN)).code === 0, "the certificate");
-  await net.machines.remember(VISITOR, 3);
-  await net.machines.cable(3, "down");
+  for (const n of [3, 4]) {
+    await net.machines.remember(VISITOR, n);
+    await net.machines.cable(n, "down");
+  }
   await using browser = await net.launch(CHROMIUM ?? "");
   const curl = async (...flags: string[]) => {
     const { code } = await net.curl(...flags, ORIGIN);
@@ -47,7 +54,7 @@ try {
     },
   };
   for (const [what, first] of Object.entries(FIRST)) {
-    await net.point(DOMAIN, [...new Set([first, 1])]);
+    await net.point(DOMAIN, [...first, 1]);
     for (const [who, visit] of Object.entries(visits)) {
       const times = [await secondsOf(visit)];
       // A long wait is a fixed timeout, which does not vary.
