@@ -7,7 +7,7 @@ import { printed } from "../harness/pages.ts";
 import { DIRECTORY, DOMAIN, SmallInternet, whyNoInternet } from "../harness/small-internet.ts";
 import { IS_SOAK } from "../harness/soak.ts";
 import { until } from "../harness/until.ts";
-import { CHROMIUM, Person } from "./chromium.ts";
+import { CHROMIUM, PATIENCE_MS, Person } from "./chromium.ts";
 import { say } from "./steps/composer.ts";
 import { bodies, delivered } from "./steps/messages.ts";
 import { signIn } from "./steps/shell.ts";
@@ -18,6 +18,10 @@ const SETTINGS = `https: {acme: {directory: "${DIRECTORY}", retry: 8s, renew_bef
 const [INIT = [], JOIN = []] = [
   ...printed("README.md", "On real machines").matchAll(/parley cluster ([^#\n]+)/g),
 ].map(([, words = ""]) => words.trim().split(" "));
+/** The page has rows only for the messages that are on screen, or near it. */
+const POSTS_SHOWN = 7;
+/** Chromium gets past two silent addresses only when the system gives up on one. */
+const TWO_SILENT_MS = 180_000;
 
 type Fault = "killed" | "unplugged";
 
@@ -103,24 +107,28 @@ class Team {
     await this.point([...this.data.filter((n) => down.includes(n)), ...running]);
     for (const n of down)
       await (fault === "killed" ? this.net.server(n).kill() : this.net.machines.cable(n, "down"));
-    await this.works(`${down.join(" and ")} ${fault}`);
+    const areTwoSilent = fault === "unplugged" && this.data.length - running.length > 1;
+    await this.works(`${down.join(" and ")} ${fault}`, areTwoSilent ? TWO_SILENT_MS : PATIENCE_MS);
     // A DNS server rotates the addresses, so the authority gets a running machine sooner or later.
     await this.renews([...running, ...this.data.filter((n) => down.includes(n))], running);
     for (const n of down)
       await (fault === "killed" ? this.net.server(n).restart() : this.net.machines.cable(n, "up"));
     await this.untilWell(running[0] ?? 0);
+    const { output } = await this.net.parley("history", "alerts", "--limit", "100");
+    expect(output.match(/Built \d+ times/g), output).toEqual(this.#posts);
   }
 
-  async works(when: string): Promise<void> {
+  async works(when: string, visitMs: number): Promise<void> {
     const { page } = this.#ann;
     const text = `Built ${this.#posts.length + 1} times`;
     await say(page, `${this.#posts.length}: still here with ${when}`);
     await delivered(page, `${this.#posts.length}: still here with ${when}`);
     const retrying = ["--connect-timeout", "10", "--retry", "9", "--retry-all-errors", "-f"];
     const post = ["-H", `Idempotency-Key: ${text}`, "-d", JSON.stringify({ text }), this.#webhook];
-    const [posted, visitor] = await Promise.all([
+    const visitor = await Person.arrive(this.#browser, "ann", "about:blank");
+    const [posted] = await Promise.all([
       this.net.curl(...retrying, ...post),
-      Person.arrive(this.#browser, "ann", ORIGIN),
+      visitor.page.goto(ORIGIN, { timeout: visitMs }),
     ]);
     expect(posted).toEqual({ code: 0, stdout: "ok" });
     await signIn(visitor.page, "ann");
@@ -128,7 +136,9 @@ class Team {
     await visitor.context.close();
     this.#posts.push(text);
     const shown = async () => (await bodies(page)).filter((body) => body.startsWith("Built"));
-    await expect.poll(shown).toEqual(this.#posts);
+    await expect
+      .poll(async () => (await shown()).slice(-POSTS_SHOWN))
+      .toEqual(this.#posts.slice(-POSTS_SHOWN));
   }
 
   async renews(order: number[], running: readonly number[]): Promise<void> {
