@@ -131,13 +131,18 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "leavers-bot-goes-on",
-    what: "a bot's token is paused in the state, but the access caches are not told",
+    what: "a bot's token is paused in the state, but neither the access caches nor reads heed it",
     edits: [
       {
         file: "packages/chat/src/features/apps/bot-custody.ts",
         search:
           'changes.push(paused ? { kind: "sign-in-ended", sessionId: token.id } : signInChange(token));',
         replacement: "if (!paused) changes.push(signInChange(token));",
+      },
+      {
+        file: "packages/chat/src/machine/reader.ts",
+        search: " || signIn.expiresAtMs === PAUSED",
+        replacement: "",
       },
     ],
     caughtBy: ["ended sign-ins"],
