@@ -6,5 +6,6 @@ describe("one by one", { concurrent: true }, async () => {
   await import("./serial/web-app.ts");
   await import("./serial/cluster-view.ts");
   await import("./serial/app-views.ts");
+  await import("./serial/first-app.ts");
   await import("./serial/app-installs.ts");
 });

@@ -15,14 +15,17 @@ interface Build {
   readonly version: string;
   /** Paths of the hashed files. */
   readonly files: readonly string[];
+  /** Those of them that only a team with bots needs. */
+  readonly appFiles: readonly string[];
 }
 
 const build = JSON.parse("__PARLEY_BUILD__") as Build;
 const CACHE = `parley-page-${build.version}`;
-/** Node origins and the page's language, kept across versions. */
+/** What the page has reported, kept across versions. */
 const NODES_CACHE = "parley-nodes";
 const NODES_KEY = "/nodes";
 const LANGUAGE_KEY = "/language";
+const HAS_BOTS_KEY = "/has-bots";
 const LANGUAGE_FILES = "/assets/language-";
 const SHELL = "/";
 /** The page's routes. Other paths, such as `/metrics`, go to the node. */
@@ -49,8 +52,9 @@ function on<Type extends Handled>(
 
 on("install", async () => {
   const cache = await caches.open(CACHE);
-  const common = build.files.filter((path) => !path.startsWith(LANGUAGE_FILES));
-  const all = [SHELL, ...SMALL_FILES, ...common, ...filesOf(await keptLanguage())];
+  const isCommon = (path: string) =>
+    !path.startsWith(LANGUAGE_FILES) && !build.appFiles.includes(path);
+  const all = [SHELL, ...SMALL_FILES, ...build.files.filter(isCommon), ...(await optionalFiles())];
   await cache.addAll(all.map((path) => new Request(path, { cache: "no-cache" })));
   await self.skipWaiting();
 });
@@ -63,16 +67,24 @@ on("activate", async () => {
   await self.clients.claim();
 });
 
-/** The page reports a sign-out, its language, or the current nodes, for the next load's policy. */
+/** The page reports a sign-out, its language, its team's first bot, or the current nodes. */
 on("message", async ({ data }) => {
   if (data?.signedOut === true) return await showSignedOut(await wording());
   const cache = await caches.open(NODES_CACHE);
   if (areOrigins(data?.nodes)) await cache.put(NODES_KEY, new Response(JSON.stringify(data.nodes)));
-  if (typeof data?.language !== "string") return;
-  await cache.put(LANGUAGE_KEY, new Response(data.language));
+  if (typeof data?.language === "string")
+    await cache.put(LANGUAGE_KEY, new Response(data.language));
+  else if (data?.hasBots === true) await cache.put(HAS_BOTS_KEY, new Response());
+  else return;
   const files = await caches.open(CACHE);
-  for (const path of filesOf(data.language)) if (!(await files.match(path))) await files.add(path);
+  for (const path of await optionalFiles()) if (!(await files.match(path))) await files.add(path);
 });
+
+/** Those that this browser needs, by what the page has reported. */
+async function optionalFiles(): Promise<string[]> {
+  const hasBots = await caches.match(HAS_BOTS_KEY, { cacheName: NODES_CACHE });
+  return [...filesOf(await keptLanguage()), ...(hasBots ? build.appFiles : [])];
+}
 
 async function keptLanguage(): Promise<string> {
   return (await (await caches.match(LANGUAGE_KEY, { cacheName: NODES_CACHE }))?.text()) ?? "en";

@@ -18,6 +18,11 @@ export const brand = new ObservableValue(brandOf(name, logoVersion));
 /** Whether the team has had a bot since the page was opened. */
 export const hasBots = new ObservableValue(false);
 
+// The worker then stores the parts that only apps need, for when the page's node is down.
+hasBots.subscribe(() =>
+  navigator.serviceWorker?.ready.then(({ active }) => active?.postMessage({ hasBots: true })),
+);
+
 export function setBrand(name: string, logoVersion: number): void {
   write(KEY, name || logoVersion ? JSON.stringify([name, logoVersion]) : undefined);
   brand.set(brandOf(name, logoVersion));

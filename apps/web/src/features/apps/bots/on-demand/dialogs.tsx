@@ -5,13 +5,16 @@ import { useIsSurelyUpgraded } from "../../../../releases/0.3.0.ts";
 import { useChat } from "../../../../ui/chat-context.ts";
 import { Field, Form, type Submit } from "../../../../ui/form.tsx";
 import { personName } from "../../../../ui/format.ts";
+import { partOnDemand } from "../../../../ui/lazy.tsx";
 import { Modal } from "../../../../ui/modal.tsx";
 import type { DialogProps } from "../../../../ui/open-dialog.ts";
 import { Button, Outcome, PrimaryButton, QuietButton } from "../../../../ui/parts.tsx";
-import { BotDetails } from "./details.tsx";
-import { ManifestForm } from "./manifest.tsx";
 import { BotRow, Secret, useBots } from "./parts.tsx";
 import { t } from "./texts.ts";
+
+// Both need a parser for YAML, which is many times as large as these dialogs.
+const BotDetails = partOnDemand(async () => (await import("./details.tsx")).BotDetails);
+const ManifestForm = partOnDemand(async () => (await import("./manifest.tsx")).ManifestForm);
 
 export function WebhooksDialog({ room, onClose }: DialogProps) {
   const { client } = useChat();
