@@ -8,7 +8,7 @@ export {
   waitingAppEvents,
 } from "./app-events.ts";
 export { credentialKindOf } from "./bot-tokens.ts";
-export type { Consent } from "./installs.ts";
+export { redeem } from "./installs.ts";
 export { verificationTokenOf } from "./manifests.ts";
 export { detailsOfPeople, type PersonDetails, personAtEmail } from "./people-reads.ts";
 export {

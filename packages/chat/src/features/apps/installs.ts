@@ -1,6 +1,14 @@
 // Installing an app by OAuth 2.0. An admin's consent is a sealed code, which is stored nowhere. The
 // token is made when the app brings the code back, as if that admin made it then.
-import { AuthorizeAppResponse, type BotScope, encode, LIMITS, ParleyError } from "@parley/protocol";
+import {
+  AuthorizeAppResponse,
+  type BotScope,
+  BotTokenKind,
+  encode,
+  LIMITS,
+  ParleyError,
+} from "@parley/protocol";
+import type { AccessCache } from "../../access-cache.ts";
 import { hexOf, NO_BYTES } from "../../bytes.ts";
 import { checkId, checkRank } from "../../checks.ts";
 import type { Feature } from "../../feature.ts";
@@ -10,7 +18,7 @@ import type { AccountRow } from "../../state/tables.ts";
 import { BOTS, checkMayReadAs } from "../identity/index.ts";
 import { manifestOf } from "./manifests.ts";
 
-export interface Consent {
+interface Consent {
   readonly use: "consent";
   /** The admin's sign-in. The code ends with it. */
   readonly sessionId: number;
@@ -58,6 +66,31 @@ const authorizeApp = served("authorizeApp", async (node, request, caller, actor)
   const revision = node.accessCache.appliedIndex;
   return encode(AuthorizeAppResponse, { code, redirectUri: target, scopes, revision });
 });
+
+interface Verifier {
+  readonly accessCache: AccessCache;
+  readonly clock: { wallMs(): number };
+  isSealed(botId: number, content: Uint8Array, seal: Uint8Array): boolean;
+}
+
+/**
+ * The request that makes the token, and the admin as whom to send it. Or else OAuth's error, in
+ * Slack's words. The node must be current.
+ */
+export function redeem(node: Verifier, botId: number, code: string, redirectUri: unknown) {
+  const [content = NO_BYTES, seal = NO_BYTES] = code
+    .split(".", 2)
+    .map((part) => Buffer.from(part, "hex"));
+  const text = new TextDecoder().decode(content);
+  // Tickets, triggers and ephemeral messages have the same seal.
+  if (!node.isSealed(botId, content, seal) || !text.startsWith('{"use":"consent"'))
+    return "invalid_code";
+  const { sessionId, scopes, requestId, ...consent }: Consent = JSON.parse(text);
+  const admin = node.accessCache.signIn(sessionId);
+  if (admin === undefined || consent.untilMs < node.clock.wallMs()) return "code_expired";
+  if (consent.redirectUri !== "" && consent.redirectUri !== redirectUri) return "bad_redirect_uri";
+  return { admin, request: { botId, kind: BotTokenKind.BOT_TOKEN_KIND_API, scopes, requestId } };
+}
 
 /** Slack's rule. An encoded slash or dot could lead elsewhere, once the app's server decodes it. */
 function isAtOrBelow(given: string, named: string): boolean {
