@@ -217,6 +217,7 @@ export const COVERAGE = [
   "later-sent",
   "later-edited",
   "later-by-bots",
+  "later-of-leavers-dropped",
   "later-kept",
   "later-reminded",
   "later-fired-in-vain",

@@ -162,6 +162,14 @@ export const JOB_MUTANTS: readonly Mutant[] = [
     worlds: FAILOVERS,
   },
   {
+    name: "leavers-post-sent",
+    what: "a bot's scheduled post is sent although its token is paused",
+    edits: [{ file: LATER, search: "row.tokenId !== 0 &&", replacement: "false &&" }],
+    caughtBy: ["later: exactly once"],
+    seedsMax: 6,
+    worlds: { ...FAILOVERS, hasLeavers: true },
+  },
+  {
     name: "later-edit-lost",
     what: "a scheduled message is sent with the text that it had before an edit",
     edits: [

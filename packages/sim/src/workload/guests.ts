@@ -10,6 +10,8 @@ import { reasonOf, type Visitor } from "./visitor.ts";
 
 /** Attempts with each revoked credential. */
 const PROBES = 4;
+/** Of a scheduled post. Some come due before their issuer leaves, and some after. */
+const AHEAD_MS_MAX = 3_000;
 
 export class Guests {
   readonly #parts: GuestsParts;
@@ -136,7 +138,7 @@ export class Guests {
     return back?.token;
   }
 
-  /** As an admin for a moment. Resolves with a token that must stop with its issuer (P13). */
+  /** As an admin for a moment. The token and its scheduled post must stop with them (P13). */
   async #makeBot(token: string, username: string): Promise<string | undefined> {
     const visitor = this.#visitor;
     const setRole = (role: AccountRole) =>
@@ -158,7 +160,14 @@ export class Guests {
     };
     const issued = await visitor.ask("createBotToken", request, token);
     await setRole(AccountRole.ACCOUNT_ROLE_MEMBER);
-    return issued && `xoxb-${secret}`;
+    if (issued === undefined) return undefined;
+    const botToken = `xoxb-${secret}`;
+    // Notes to itself, of which no client knows.
+    const notes = await visitor.ask("openDirect", { username: `bot-of-${username}` }, botToken);
+    const dueAtMs = (issued.token?.createdAtMs ?? 0) + this.#parts.random.int(AHEAD_MS_MAX);
+    const post = { roomId: notes?.room?.id ?? 0, body: "from a leaver", dueAtMs };
+    await visitor.ask("schedulePost", { ...post, requestId: visitor.uuid() }, botToken);
+    return botToken;
   }
 
   /** Reads and writes with a token that has ended. */

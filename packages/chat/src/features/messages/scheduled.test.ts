@@ -6,9 +6,10 @@ import { team } from "../../../test/support/team.ts";
 import { HOUR_MS, World } from "../../../test/world.ts";
 import { NOBODY } from "../../actor.ts";
 import { commandOf } from "../../commands.ts";
+import { Connection } from "../../sql/database.ts";
 import { duePushes } from "../notifications/push-due.ts";
 import { dueLater } from "./scheduled.ts";
-import { NEXT_DUE } from "./scheduled-store.ts";
+import { LATER_OF_ACCOUNT, NEXT_DUE } from "./scheduled-store.ts";
 
 const SOON_MS = 10_000;
 
@@ -282,4 +283,57 @@ test("what comes due is pushed to each device once, for as long as it is due", (
   world.ok(commandOf("leaveRoom", { roomId }, bob, world.id()));
   world.ok(commandOf("fireLater", { id }, NOBODY));
   expect(pushed()).toEqual(Array(2).fill("Scheduled message not sent: Open Parley to see it."));
+});
+
+/** Bob is an admin, and has a bot in the office. */
+async function withBot() {
+  const scene = await office();
+  const { world, ann, bob, roomId, inMs } = scene;
+  await ann.call("setAccountRole", { username: "bob", role: 3 });
+  const botId = (await bob.call("createBot", { name: "bot" })).account?.id ?? 0;
+  await ann.call("inviteMember", { roomId, username: "bot" });
+  let tokens = 0;
+  async function tokenBy(issuer: typeof ann) {
+    const secret = String(++tokens).repeat(24);
+    const { token } = await issuer.call("createBotToken", { botId, kind: 1, secret });
+    const post = (body: string) => ({ roomId, body, dueAtMs: inMs(SOON_MS) });
+    return {
+      schedule: async (body: string) =>
+        (await world.call("schedulePost", post(body), `xoxb-${secret}`)).id,
+      revoke: () => ann.call("revokeBotToken", { tokenId: token?.id ?? 0 }),
+    };
+  }
+  const stored = () => new Connection(world.log.db).all(LATER_OF_ACCOUNT, botId);
+  return { ...scene, tokenBy, stored };
+}
+
+test("P13: a bot's post is not sent while its token's issuer is away", async () => {
+  const { ann, bob, tokenBy, fire, bodies } = await withBot();
+  const [ofBob, ofAnn] = [await tokenBy(bob), await tokenBy(ann)];
+  const ids = [await ofBob.schedule("leaver's"), await ofAnn.schedule("owner's")];
+  const afterwards = await ofBob.schedule("rehired");
+  await ann.call("setAccountActive", { username: "bob", active: false });
+  for (const id of ids) await fire(id);
+  await ann.call("setAccountActive", { username: "bob", active: true });
+  for (const id of [...ids, afterwards]) await fire(id);
+  expect(await bodies()).toEqual(["first", "owner's", "rehired"]);
+});
+
+test("a bot's post outlasts its token only if the same issuer has given another", async () => {
+  const { ann, bob, tokenBy, fire, bodies, stored } = await withBot();
+  const [old, next] = [await tokenBy(bob), await tokenBy(bob), await tokenBy(ann)];
+  const id = await old.schedule("kept");
+  await old.schedule("cancelled");
+  await old.revoke();
+  await fire(id);
+  await next.revoke();
+  expect([await bodies(), stored()]).toEqual([["first", "kept"], []]);
+});
+
+test("a bot's refused post does not count against its limit", async () => {
+  const { ann, roomId, tokenBy, fire, bodies, stored } = await withBot();
+  const id = await (await tokenBy(ann)).schedule("too late");
+  await ann.call("removeMember", { roomId, username: "bot" });
+  await fire(id);
+  expect([await bodies(), stored()]).toEqual([["first"], []]);
 });

@@ -10,7 +10,15 @@ import {
   SendResponse,
 } from "@parley/protocol";
 import { NOTICE_PREFIX } from "@parley/protocol/text";
-import { accountDeactivated, checkSeq, ensure, isId, isWhole, limitReached } from "../../checks.ts";
+import {
+  accountDeactivated,
+  checkSeq,
+  ensure,
+  isId,
+  isWhole,
+  limitReached,
+  signInEnded,
+} from "../../checks.ts";
 import { erasedWithAccount, type Feature } from "../../feature.ts";
 import { erasedByAge, erasedWithRoom, SWEPT_ROWS_MAX } from "../../life-cycle.ts";
 import { internalCommand, internalRead, read, write } from "../../operation.ts";
@@ -19,7 +27,7 @@ import { accountOf, canSeeMessage, readableRoom } from "../../state/access.ts";
 import { pending, since } from "../../state/catch-up.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
 import { messagesWhere } from "../../state/joins.ts";
-import type { AccountRow } from "../../state/tables.ts";
+import { type AccountRow, NEVER } from "../../state/tables.ts";
 import type { ChatTime } from "../../state/time.ts";
 import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { checkLine, type Line, validateShown } from "../../text.ts";
@@ -120,7 +128,9 @@ export function schedule(
   if (send.threadRootSeq > 0) liveRoot(context, membership, send.threadRootSeq);
   const row = newRow(context, account, dueAtMs);
   holdFiles(context, account, send);
-  changeLater(context, row, { roomId: send.roomId, send: encode(SendCommand, send), card, source });
+  const content = { send: encode(SendCommand, send), card, source };
+  const tokenId = account.bot ? context.caller.sessionId : 0;
+  changeLater(context, row, { ...content, roomId: send.roomId, tokenId });
   return { id: row.id };
 }
 
@@ -200,10 +210,15 @@ const fireLater = internalCommand("fireLater", {
     if (row === undefined || row.dueRevision > 0 || row.dueAtMs > context.dateMs) return;
     const sent =
       row.send === null ? undefined : sendRow(context, row, SendCommand.decode(row.send));
-    if (typeof sent === "number") return;
-    changeLater(context, row, { dueRevision: context.revision, failure: sent?.reason ?? "" });
+    if (typeof sent !== "number") makeDue(context, row, sent?.reason ?? "");
   },
 });
+
+/** It stays for its person to deal with. A bot would never see it, and only have less room. */
+function makeDue(context: ApplyContext, row: LaterRow, failure: string): void {
+  if (accountOf(context, row.accountId).bot) discard(context, row);
+  else changeLater(context, row, { dueRevision: context.revision, failure });
+}
 
 function sendOf({ send }: { readonly send: SendCommand | undefined }): SendCommand {
   if (send === undefined) throw new ParleyError("MALFORMED", "The command has no message.");
@@ -262,6 +277,8 @@ function noItem(): ParleyError {
 function sendRow(context: ApplyContext, row: LaterRow, send: SendCommand): number | ParleyError {
   const author = accountOf(context, row.accountId);
   if (author.deactivated) return accountDeactivated(author);
+  if (row.tokenId !== 0 && context.state.signIn(row.tokenId)?.expiresAtMs !== NEVER)
+    return signInEnded();
   if (context.state.messages.byClientId(author.id, send.clientMessageId) !== undefined)
     return new ParleyError("ID_REUSED", "The message's id was used for another message.");
   const post: NewMessage = { ...send, card: row.card, source: row.source };
@@ -313,11 +330,10 @@ export const LATER_FEATURE: Feature = {
     db.delete(LATER, rows);
     if (rows.length > 0) changes.push(nextDueChange(db));
   },
-  // Nothing is deleted: the authors find their messages as not sent, and can send them themselves.
+  // People find their messages as not sent, and can send them themselves.
   onEpochBegun(context, { dropOverdue }) {
-    const { db, dateMs, revision: dueRevision } = context;
-    for (const row of dropOverdue ? db.all(OVERDUE, dateMs) : [])
-      changeLater(context, row, { dueRevision, failure: row.send === null ? "" : "NOT_SENT" });
+    for (const row of dropOverdue ? context.db.all(OVERDUE, context.dateMs) : [])
+      makeDue(context, row, row.send === null ? "" : "NOT_SENT");
   },
   cached: ({ db }) => [nextDueChange(db)],
   catchUp({ rows: { db }, account, after }) {

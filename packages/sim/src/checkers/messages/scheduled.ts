@@ -1,7 +1,7 @@
 // Reminders and scheduled messages, modelled from the log. Each comes due once for each time that
 // it was given, and never before. A message is sent at most once, and not after it was cancelled.
 // In the end nothing overdue waits, and every node has exactly the messages that were sent, each
-// with its last text.
+// with its last text. A bot's post is not sent while the token that scheduled it is paused (P13).
 import type { AppliedBatch, CommittedEntry } from "@parley/chat";
 import { STATE_VERSION_0_4_0 } from "@parley/chat/state-version";
 import { Event } from "@parley/protocol";
@@ -18,6 +18,8 @@ const ID_OF_MESSAGE = /^#later-(\d+)$/;
 interface Item {
   /** Undefined for a reminder. */
   readonly message?: { readonly roomId: number; readonly body: string } | undefined;
+  /** Of a bot's post. */
+  readonly tokenId?: number;
   dueAtMs: number;
   state: "waiting" | "due" | "sent" | "removed";
 }
@@ -30,6 +32,7 @@ export class Later implements Checker {
   readonly #items = new Map<number, Item>();
   /** Commands already applied. A retry changes nothing. */
   readonly #done = new Set<string>();
+  readonly #stoppedTokens = new Set<number>();
   /** The age from which each is erased. For those of older versions, the upgrade decides it. */
   readonly #deletedRooms = new Map<number, number>();
 
@@ -55,6 +58,10 @@ export class Later implements Checker {
   #follow(entry: AppliedCommand): void {
     const { command, applied } = entry;
     const { op, accountId, requestId } = command;
+    for (const change of applied.changes) {
+      if (change.kind === "sign-in-ended") this.#stoppedTokens.add(change.sessionId);
+      else if (change.kind === "sign-in") this.#stoppedTokens.delete(change.sessionId);
+    }
     if (op?.$case === "fireLater") {
       this.#fired(op.value.id, entry);
       return;
@@ -72,7 +79,8 @@ export class Later implements Checker {
       this.#items.set(applied.index, { message, dueAtMs: op.value.dueAtMs, state: "waiting" });
     } else if (op?.$case === "schedulePost") {
       const { dueAtMs, ...message } = op.value;
-      this.#items.set(applied.index, { message, dueAtMs, state: "waiting" });
+      const tokenId = command.sessionId;
+      this.#items.set(applied.index, { message, tokenId, dueAtMs, state: "waiting" });
       this.#coverage.add("later-by-bots");
     } else if (op?.$case === "rescheduleLater") {
       this.#change(op.value.id, applied.index, { dueAtMs: op.value.dueAtMs, state: "waiting" });
@@ -114,7 +122,7 @@ export class Later implements Checker {
     for (const item of doomed.slice(0, told.length)) item.state = "removed";
   }
 
-  /** Judges by what people are told. The workload refuses a message only by deleting its room. */
+  /** Judges by what people are told. Only a deleted room or a stopped token refuses a message. */
   #fired(id: number, { applied, dateMs }: AppliedCommand): void {
     const item = this.#items.get(id);
     const told = applied.deliveries.map(({ event }) => Event.decode(event).event?.$case);
@@ -127,11 +135,15 @@ export class Later implements Checker {
       this.#say(LATER_ONCE, `${what} is fired, and was ${item?.state}`);
     } else if (!isOwed) {
       this.#say(LATER_NOT_EARLY, `${what} is fired ${item.dueAtMs - dateMs} ms early`);
+    } else if (this.#stoppedTokens.has(item.tokenId ?? 0)) {
+      if (told.includes("message")) this.#say(LATER_ONCE, `${what} is sent for a leaver`);
+      item.state = "removed";
+      this.#coverage.add("later-of-leavers-dropped");
     } else {
       const isSent = item.message !== undefined && !this.#deletedRooms.has(item.message.roomId);
       if (isSent !== told.includes("message"))
         this.#say(LATER_ONCE, `${what} is ${isSent ? "not sent" : "sent into nowhere"}`);
-      item.state = isSent ? "sent" : "due";
+      item.state = isSent ? "sent" : item.tokenId ? "removed" : "due";
       this.#coverage.add(isSent ? "later-sent" : item.message ? "later-kept" : "later-reminded");
     }
   }
