@@ -7,7 +7,7 @@ import { raiseStateVersionCommand } from "../../src/commands.ts";
 import { STATE_VERSION, STATE_VERSION_0_3_0 } from "../../src/state-version.ts";
 import { Breach, type Company } from "./company.ts";
 import { EXEMPT } from "./exempt.ts";
-import { found, play, type Story, stories } from "./play.ts";
+import { found, play, type Story, stories, storiesWithoutApps } from "./play.ts";
 import { STEPS } from "./steps/index.ts";
 import { works } from "./tries.ts";
 
@@ -26,11 +26,15 @@ async function played(story: Story, stateVersion: number) {
 }
 
 test("P12, P13, P14: nobody gets into what is not theirs", LONG, async () => {
+  const done = new Set<string>();
   const holds = async (story: Story) => {
     const { company, breach } = await played(story, STATE_VERSION);
     expect(breach, company.story.join("\n")).toBeUndefined();
+    for (const name of company.done) done.add(name);
   };
   await fc.assert(fc.asyncProperty(stories, holds), UNHURRIED);
+  // A step that is always refused has shown nothing.
+  expect(Object.keys(STEPS).filter((name) => name in OPERATIONS && !done.has(name))).toEqual([]);
 });
 
 test("P12: a deactivation that names a leaver's address stops mail to it", async () => {
@@ -55,7 +59,7 @@ const SLOW = { tags: ["slow"], timeout: 600_000 };
 
 test("the same stories find the faults in the rules of 0.3.0", SLOW, async () => {
   const breaches = new Set<string | undefined>();
-  for (const story of fc.sample(stories, { seed: 1, numRuns: 250 }))
+  for (const story of fc.sample(storiesWithoutApps, { seed: 1, numRuns: 250 }))
     breaches.add((await played(story, STATE_VERSION_0_3_0)).breach);
   expect([...breaches]).toEqual(
     expect.arrayContaining([
@@ -83,7 +87,7 @@ test("the upgrade from 0.3.0 stops no sign-in, token, webhook or password", asyn
     await company.propose(raiseStateVersionCommand(STATE_VERSION));
     expect(working(company)).toEqual(before);
   };
-  await fc.assert(fc.asyncProperty(stories, holds), { numRuns: STORIES / 10 });
+  await fc.assert(fc.asyncProperty(storiesWithoutApps, holds), { numRuns: STORIES / 10 });
 });
 
 test("every operation is a step of the stories, or is exempt for a reason", () => {

@@ -20,6 +20,7 @@ import { ReadContext } from "../../src/state/context.ts";
 import { ACCOUNTS, type AccountRow } from "../../src/state/tables.ts";
 import { COMPANY } from "../support/company.ts";
 import { World } from "../support/server-world.ts";
+import { Apps } from "./apps.ts";
 
 /** Its message begins with the promise, and names the way in. */
 export class Breach extends Error {}
@@ -39,7 +40,7 @@ export interface Person {
 
 export type SecretKind =
   | ("sign-in" | "password" | "link" | "mailed link" | "confirmation" | "invite")
-  | ("bot token" | "webhook" | "request URL");
+  | ("bot token" | "app token" | "webhook" | "request URL");
 
 /** Nobody ever forgets one. */
 export interface Secret {
@@ -103,6 +104,7 @@ export class Company {
   /** The operations and commands that have succeeded. */
   readonly done = new Set<string>();
   readonly story: string[] = [];
+  readonly apps: Apps = new Apps(this);
   readonly world: World;
   readonly settings: Settings;
   readonly #facts = new Map<number, Facts>();

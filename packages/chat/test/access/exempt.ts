@@ -1,7 +1,7 @@
 /** The operations that are no step of the stories, by the reason. */
 export const EXEMPT: Readonly<Record<string, string>> = {
   "Other steps or the tries call it.": `
-    history findImported getRegistration confirmDevice setScimToken setRegistration`,
+    history findImported getRegistration confirmDevice setScimToken setRegistration listApps`,
   "It only reads, and service/access.test.ts holds it to its row of permissions.": `
     getAccount getPeople listAccounts listActivity listThreads listCommands listAudit getAvatar
     listBlocked listBots getOwnPerson listPeople listPublicRooms getOverview listCredentials
@@ -9,7 +9,7 @@ export const EXEMPT: Readonly<Record<string, string>> = {
     getFileLink listFiles download listInvites listLater getLinkPreviews listMembers suggestPeople
     checkMentions getNotifications listPins getProfileDetails getPush getRetention previewRetention
     previewUndoImports listLegalHolds listRoomEvents listRooms listSaved listSeen
-    listApps search getSidebar listDrafts listSessions beginSignOn
+    search getSidebar listDrafts listSessions beginSignOn
     testSignOn getTeam thread unread listUserGroups listUserGroupMembers`,
   "It changes only what the caller's own account shows or prefers.": `
     updateProfile markActivityRead setAvatar block setDigest setNotifications setRoomNotifications
@@ -19,12 +19,8 @@ export const EXEMPT: Readonly<Record<string, string>> = {
     addReminder rescheduleLater removeLater`,
   "It writes content under the rules of a send, or opens a conversation as `openDirect` does.": `
     edit delete react pin post updatePost postEphemeral runCommand click upload beginUpload
-    schedulePost uploadPiece cancelUpload scheduleMessage editScheduled sendScheduled
+    uploadPiece cancelUpload scheduleMessage editScheduled sendScheduled
     removeLinkPreviews openGroup`,
-  "It passes between an app and one person; see features/apps/views.test.ts.": `
-    showView useApp`,
-  "It only gives a code for `createBotToken`, which is then called as the same admin.": `
-    authorizeApp`,
   "It is a setting that lets nobody in, or only into public rooms.": `
     addEmoji removeEmoji setAccountFileQuota setFileQuota setLinkPreviews testMail muteMember
     setPinning setRoomRules saveUserGroup deleteUserGroup createPushKey`,

@@ -1,6 +1,7 @@
 // Plays a random story in a small company, and has everybody try everything after each step.
 import fc from "fast-check";
 import { Company, SCIM_SECRET, type Settings } from "./company.ts";
+import { APP_STEPS } from "./steps/apps.ts";
 import { STEPS, type StepName, WEIGHTS } from "./steps/index.ts";
 import { signOn } from "./steps/outside.ts";
 import { makeInvite, say } from "./steps/rooms.ts";
@@ -13,21 +14,25 @@ export interface Story extends Omit<Settings, "stateVersion"> {
   readonly steps: readonly (readonly [StepName, readonly number[]])[];
 }
 
-const stepName = fc.oneof(
-  ...(Object.keys(STEPS) as StepName[]).map((name) => ({
-    arbitrary: fc.constant(name),
-    weight: 2 * (WEIGHTS[name] ?? 2),
-  })),
-);
 const dice = fc.array(fc.nat(2 ** 30), { minLength: 6, maxLength: 6 });
 
-export const stories: fc.Arbitrary<Story> = fc.noBias(
-  fc.record({
-    sharesIds: fc.constantFrom(true, true, false),
-    needsGroups: fc.boolean(),
-    steps: fc.array(fc.tuple(stepName, dice), { maxLength: STEPS_MAX, size: "max" }),
-  }),
-);
+function storiesOf(names: readonly StepName[]): fc.Arbitrary<Story> {
+  const stepName = fc.oneof(
+    ...names.map((name) => ({ arbitrary: fc.constant(name), weight: 2 * (WEIGHTS[name] ?? 2) })),
+  );
+  return fc.noBias(
+    fc.record({
+      sharesIds: fc.constantFrom(true, true, false),
+      needsGroups: fc.boolean(),
+      steps: fc.array(fc.tuple(stepName, dice), { maxLength: STEPS_MAX, size: "max" }),
+    }),
+  );
+}
+
+const NAMES = Object.keys(STEPS) as StepName[];
+export const stories = storiesOf(NAMES);
+/** 0.3.0 had no manifests, so it would refuse every step of an app. */
+export const storiesWithoutApps = storiesOf(NAMES.filter((name) => !(name in APP_STEPS)));
 
 /** Boss owns it. Lea and Tom are admins, and Tom came by SSO. Kim has a room with each. */
 export async function found(settings: Settings): Promise<Company> {

@@ -4,7 +4,14 @@ import { hexOf } from "../../src/bytes.ts";
 import { CACHED_BOTS } from "../../src/features/identity/bot-store.ts";
 import { mailboxOf } from "../../src/features/identity/mail-store.ts";
 import type { AccountRow } from "../../src/state/tables.ts";
-import { Breach, type Company, hashOf, type Person, type Secret } from "./company.ts";
+import {
+  Breach,
+  type Company,
+  hashOf,
+  type Person,
+  type Secret,
+  type SecretKind,
+} from "./company.ts";
 
 export interface Session {
   readonly person: Person;
@@ -85,12 +92,16 @@ export function isCurrentLink({ rows }: Company, { accountId, value }: Secret): 
   return rows.account(accountId)?.linkHash === hexOf(hashOf(value));
 }
 
+const TOKEN_KINDS: Partial<Record<SecretKind, BotTokenKind>> = {
+  webhook: BotTokenKind.BOT_TOKEN_KIND_WEBHOOK,
+  "app token": BotTokenKind.BOT_TOKEN_KIND_APP,
+};
+
 export function works({ world }: Company, { kind, accountId, value }: Secret): boolean {
   const [{ authentication }, { accessCache }] = [world.service, world.log];
   if (kind === "request URL")
     return CACHED_BOTS.in(accessCache).get(accountId)?.requestUrl === value;
-  const webhook = kind === "webhook" ? BotTokenKind.BOT_TOKEN_KIND_WEBHOOK : undefined;
-  return authentication.lookUp(value, webhook) !== undefined;
+  return authentication.lookUp(value, TOKEN_KINDS[kind]) !== undefined;
 }
 
 async function readAll(company: Company, { accountId, value, barredFrom }: Secret): Promise<void> {
@@ -109,6 +120,7 @@ async function readAll(company: Company, { accountId, value, barredFrom }: Secre
  */
 export async function tryEverything(company: Company): Promise<void> {
   await askForLinksByMail(company);
+  await company.apps.tryWhatMustFail();
   const readers = new Set<number>();
   for (const secret of [...company.secrets]) {
     const { kind, accountId, value } = secret;

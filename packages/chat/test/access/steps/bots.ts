@@ -1,3 +1,4 @@
+import { BotTokenKind } from "@parley/protocol";
 import { BOTS } from "../../../src/features/identity/bot-store.ts";
 import { SCOPE_NAMES } from "../../../src/grants.ts";
 import { SIGN_INS } from "../../../src/state/tables.ts";
@@ -10,20 +11,25 @@ import type { Step } from "./turn.ts";
 
 const TOKENS = SIGN_INS.where("grants > 0 ORDER BY id");
 
-async function giveToken(company: Company, admin: Session, botId: number): Promise<void> {
-  const secret = company.newSecret();
+export async function giveToken(
+  company: Company,
+  admin: Session,
+  botId: number,
+  kind: "bot token" | "app token" = "bot token",
+): Promise<void> {
+  const [secret, isOfApp] = [company.newSecret(), kind === "app token"];
   // 0.3.0 has only the default scopes.
   const isUpgraded = company.rows.meta.stateVersion >= STATE_VERSION_0_4_0;
   const request = {
     botId,
-    kind: 1 as const,
+    kind: isOfApp ? BotTokenKind.BOT_TOKEN_KIND_APP : BotTokenKind.BOT_TOKEN_KIND_API,
     secret,
-    scopes: isUpgraded ? [...SCOPE_NAMES.keys()] : [],
+    scopes: isUpgraded && !isOfApp ? [...SCOPE_NAMES.keys()] : [],
   };
   if (!(await company.call("createBotToken", request, admin.token))) return;
   const issued = { person: admin.person, accountId: botId, issuerId: admin.account.id };
-  const value = `xoxb-${secret}`;
-  company.secrets.push({ kind: "bot token", ...issued, value, barredFrom: new Set() });
+  const value = `${isOfApp ? "xapp" : "xoxb"}-${secret}`;
+  company.secrets.push({ kind, ...issued, value, barredFrom: new Set() });
 }
 
 export const BOT_STEPS = {

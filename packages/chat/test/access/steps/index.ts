@@ -1,6 +1,7 @@
 // All that can happen in the company. Admins, members and guests do whatever the chat lets them.
 // The owner, the operator, the directory and the provider are trusted, so they act in good faith.
 import { ACCOUNT_STEPS } from "./admins.ts";
+import { APP_STEPS } from "./apps.ts";
 import { BOT_STEPS } from "./bots.ts";
 import { OUTSIDE_STEPS } from "./outside.ts";
 import { OWN_STEPS } from "./own.ts";
@@ -13,6 +14,7 @@ export const STEPS = {
   ...OUTSIDE_STEPS,
   ...ROOM_STEPS,
   ...BOT_STEPS,
+  ...APP_STEPS,
 } satisfies Record<string, Step>;
 export type StepName = keyof typeof STEPS;
 
@@ -25,5 +27,6 @@ export const WEIGHTS: Partial<Record<StepName, number>> = {
   ...{ "lock everybody out of a room": 1, "open a room's history": 0.5 },
   "help somebody in whose id has changed": 1,
   "bring one's bot into a room": 1,
+  ...{ schedulePost: 4, fireLater: 0.5, authorizeApp: 3, "redeem an app's code": 1 },
   ...{ deleteBot: 0.5, revokeBotToken: 0.5, updateTeam: 0.5, logout: 0.5, updateRoom: 1 },
 };

@@ -1,0 +1,124 @@
+// Apps with a Home, shortcuts and modals. They try whatever their tokens and triggers might allow.
+import {
+  AppManifest,
+  AppUse,
+  messageOf,
+  type RequestOf,
+  ViewContent,
+  ViewStep,
+} from "@parley/protocol";
+import { administers } from "../../../src/checks.ts";
+import { REDIRECT_URL } from "../apps.ts";
+import { Breach, type Company, type Secret } from "../company.ts";
+import { sessionsOf } from "../tries.ts";
+import { giveToken } from "./bots.ts";
+import { say } from "./rooms.ts";
+import type { Step, Turn } from "./turn.ts";
+
+const MANIFEST = messageOf(AppManifest, {
+  hasHome: true,
+  events: ["app_home_opened"],
+  shortcuts: [false, true].map((ofMessages) => ({ id: "it", name: "It", about: "", ofMessages })),
+  redirectUrls: [REDIRECT_URL],
+});
+const content = messageOf(ViewContent, { submit: "Send" });
+
+const secretOf = (turn: Turn, wanted: Secret["kind"]) => turn.secret(({ kind }) => kind === wanted);
+
+/** Gives what has reached an app. */
+async function use(company: Company, signIn: Secret, request: Partial<RequestOf<"useApp">>) {
+  company.apps.connect();
+  await company.call("useApp", request, signIn.value);
+  return company.apps.takeHeard(signIn);
+}
+
+/** Gives the id of the view, unless it is refused. */
+async function show(company: Company, token: Secret, request: Partial<RequestOf<"showView">>) {
+  const shown = await company.call("showView", { ...request, content }, token.value);
+  const breach = shown && company.breachBy(token);
+  if (breach) throw breach;
+  return shown?.place?.id;
+}
+
+export const APP_STEPS = {
+  async "set up an app in a room"(turn, company) {
+    const [maker, username] = [turn.admin(), `bot${company.accounts.length}`];
+    const { id: botId } =
+      (await company.call("createBot", { name: username }, maker.token))?.account ?? {};
+    if (!botId || !(await company.call("updateBot", { botId, manifest: MANIFEST }, maker.token)))
+      return;
+    await giveToken(company, maker, botId);
+    await giveToken(company, maker, botId, "app token");
+    const { roomId, token } = turn.inRoom();
+    await company.call("inviteMember", { roomId, username }, token);
+    await say(company, roomId, token);
+    // A newcomer, from whom that message may be hidden.
+    await company.call("inviteMember", { roomId, username: turn.account().username }, token);
+    turn.touch(botId);
+  },
+  async useApp(turn, company) {
+    const [signIn, botId] = [secretOf(turn, "sign-in"), secretOf(turn, "app token").accountId];
+    await use(company, signIn, { use: AppUse.APP_USE_OPEN_HOME, botId });
+    const shortcut = { use: AppUse.APP_USE_SHORTCUT, botId, shortcutId: "it" };
+    for (const [roomId, audiences] of company.audiences)
+      for (const seq of audiences.keys()) await use(company, signIn, { ...shortcut, roomId, seq });
+    for (const viewId of company.apps.views.keys())
+      await use(company, signIn, { use: AppUse.APP_USE_SUBMIT, viewId });
+  },
+  async showView(turn, company) {
+    const { apps } = company;
+    const [signIn, { accountId: usedId }] = [
+      secretOf(turn, "sign-in"),
+      secretOf(turn, "app token"),
+    ];
+    const token = secretOf(turn, "bot token");
+    const view = { botId: token.accountId, accountId: signIn.accountId };
+    const shortcut = { use: AppUse.APP_USE_SHORTCUT, botId: usedId, shortcutId: "it" };
+    for (const { trigger, botId } of await use(company, signIn, shortcut)) {
+      const id = await show(company, token, { step: ViewStep.VIEW_STEP_OPEN, trigger });
+      if (id && botId !== view.botId) throw new Breach("P12: an app uses another's trigger");
+      if (id) apps.views.set(id, view);
+    }
+    const home = { step: ViewStep.VIEW_STEP_PUBLISH, accountId: view.accountId };
+    const homeId = await show(company, token, home);
+    if (homeId && !apps.views.has(homeId)) apps.views.set(homeId, view);
+    if (homeId) apps.checkView(homeId, view);
+    for (const viewId of apps.views.keys()) {
+      if (await show(company, token, { step: ViewStep.VIEW_STEP_UPDATE, viewId }))
+        apps.checkView(viewId, { botId: view.botId });
+    }
+    for (const { account, token } of sessionsOf(company)) {
+      const listed = await company.call("listApps", { homeBotId: view.botId }, token);
+      for (const one of [...(listed?.modals ?? []), listed?.home])
+        if (one) apps.checkView(one.id, { accountId: account.id });
+    }
+  },
+  async authorizeApp(turn, company) {
+    const botId = secretOf(turn, "app token").accountId;
+    const { token } = turn.of([true, true, false]) ? turn.session(administers) : turn.session();
+    const consent = await company.call("authorizeApp", { botId }, token);
+    if (consent === undefined) return;
+    const signIn = company.secrets.find(({ value }) => value === token) as Secret;
+    const code = { value: consent.code, botId, signIn };
+    const breach = company.apps.breachByCode(code);
+    if (breach) throw breach;
+    company.apps.codes.push(code);
+  },
+  async "redeem an app's code"(turn, { apps, accounts }) {
+    const code = turn.of(apps.codes);
+    for (const { id, bot } of accounts) if (bot && id !== code.botId) await apps.redeem(code, id);
+    await apps.redeem(code);
+  },
+  async schedulePost(turn, company) {
+    const token = secretOf(turn, "bot token");
+    const roomId = turn.of([...company.rows.roomIdsOf(token.accountId), turn.room().id]);
+    const post = { roomId, body: "later", dueAtMs: Math.floor(company.world.clock.wallMs()) };
+    const { id } = (await company.call("schedulePost", post, token.value)) ?? {};
+    if (id === undefined) return;
+    if (token.barredFrom?.has(roomId) || !company.rows.memberRow(roomId, token.accountId)?.role)
+      throw new Breach("P12: a bot schedules a post for a room that it is not in");
+    company.apps.posts.add({ id, roomId, token });
+    turn.touch(token.issuerId);
+  },
+  fireLater: (turn, { apps }) => apps.send(turn.of([...apps.posts])),
+} satisfies Record<string, Step>;
