@@ -49,7 +49,8 @@ describe.skipIf(CHROMIUM === undefined)("a team's first app", { timeout: 300_000
     await page.getByRole("button", { name: "Set up a Slack app" }).waitFor();
     expect(await fetchedParts(page)).toEqual([]);
 
-    const bot = await withBot(owner, stage.originOf(2), ["ticket"]);
+    const bot = await withBot(owner, stage.originOf(2));
+    await bot.applyManifest({ features: { slash_commands: [{ command: "/ticket" }] } });
     const app = bot.bolt(onTestFinished);
     teachTickets(app);
     await app.start();
