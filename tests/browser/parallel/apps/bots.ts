@@ -122,9 +122,11 @@ describe.skipIf(CHROMIUM === undefined)("bots", { timeout: 300_000, concurrent: 
     for (const words of ["add reactions", "Parley lacks: calls:write", "won't get /status"]) {
       await page.getByText(words).waitFor();
     }
+    expect(await page.getByText("It answers").count()).toBe(0);
     await hasNoViolations(page);
     await page.getByRole("button", { name: "Allow and create" }).click();
     const token = await page.getByRole("textbox", { name: "API token" }).inputValue();
+    expect(await page.getByLabel("Manifest").count()).toBe(0);
     expect(await post(`${stage.originOf(1)}/api/users.list`, { token })).toContain("missing_scope");
     const row = page.getByRole("listitem").filter({ hasText: "@lunch-poll" });
     await row.getByRole("button", { name: "Manage" }).click();

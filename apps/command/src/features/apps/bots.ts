@@ -197,7 +197,7 @@ const BOT_COMMANDS: Commands = {
       const bot = await botNamed(connected, name);
       connected.print(
         await connected.call("adoptBot", { botId: bot.id }),
-        `You have adopted ${printable(bot.username)}. Its earlier tokens and request URL have ended.`,
+        `You have adopted ${printable(bot.username)}. Its earlier tokens and request URL have ended, unless the owner gave them.`,
         "Replace them with `parley bot token`, or `parley bot update --request-url`.",
       );
     },

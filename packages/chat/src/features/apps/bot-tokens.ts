@@ -31,7 +31,6 @@ import {
   BOTS,
   checkMayReadAs,
   closeSignIn,
-  credentialOf,
   issue,
   Kind,
   managedBot,
@@ -39,7 +38,6 @@ import {
   notManaged,
   onWordOf,
 } from "../identity/index.ts";
-import { changeLater, LATER_OF_ACCOUNT } from "../messages/index.ts";
 import { stopListening } from "./app-events.ts";
 
 const {
@@ -169,27 +167,8 @@ export function stopIfUnreachable(context: ApplyContext, botId: number): void {
   if (!hasToken && !context.db.get(BOTS.byKey, botId)?.requestUrl) stopListening(context, botId);
 }
 
-/**
- * Scheduled posts outlast the replacement of their token. They never pass to another issuer's, with
- * which they would outlast a leaver (P13). The token's credential must still be recorded.
- */
-function handOverPosts(context: ApplyContext, { id, accountId }: SignInRow): void {
-  const { state, db } = context;
-  const issuerOf = (tokenId: number) =>
-    credentialOf(state, accountId, Kind.token, tokenId).issuerId;
-  const replaces = (other: SignInRow) =>
-    other.id !== id && kindOf(other.grants) === API && issuerOf(other.id) === issuerOf(id);
-  const replacements = state.signInsOf(accountId).filter(replaces);
-  const tokenId = Math.max(0, ...replacements.map((other) => other.id));
-  for (const row of db.all(LATER_OF_ACCOUNT, accountId))
-    if (row.tokenId === id) changeLater(context, row, tokenId === 0 ? undefined : { tokenId });
-}
-
 export const BOT_TOKENS_FEATURE: Feature = {
   operations: [createBotToken, revokeBotToken],
-  onSignInEnded(context, { signIn }) {
-    if (signIn.grants !== 0) handOverPosts(context, signIn);
-  },
   onEpochBegun(context, { revokeTokens }) {
     for (const token of revokeTokens ? context.state.allSignIns() : []) {
       if (token.grants === 0) continue;

@@ -27,8 +27,6 @@ export const LATER = new Table("later", {
     /** Of a bot's post; see `MESSAGES`. */
     card: blobOrNull,
     source: text,
-    /** Of a bot's post, which is sent only while this token works (P13). */
-    tokenId: int,
   },
   addedFrom: "card",
   indexes: {

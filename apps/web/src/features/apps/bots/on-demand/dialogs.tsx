@@ -78,17 +78,20 @@ export function BotsDialog({ onClose }: DialogProps) {
       ) : (
         <>
           <p className="soft">{t("bot.what")}</p>
-          <Form className="line" onSubmit={create}>
-            <Field
-              label={t("bot.username")}
-              name="name"
-              required
-              autoCapitalize="none"
-              data-first-focus
-            />
-            <PrimaryButton type="submit" label={t("bot.create")} />
-          </Form>
-          {isOfManifest && <ManifestForm run={run} />}
+          {isOfManifest ? (
+            <ManifestForm run={run} />
+          ) : (
+            <Form className="line" onSubmit={create}>
+              <Field
+                label={t("bot.username")}
+                name="name"
+                required
+                autoCapitalize="none"
+                data-first-focus
+              />
+              <PrimaryButton type="submit" label={t("bot.create")} />
+            </Form>
+          )}
           {isUpgraded && !isOfManifest && (
             <div className="row-buttons">
               <Button label={t("manifest.title")} onClick={() => setIsOfManifest(true)} />

@@ -73,6 +73,7 @@ export function ManifestForm({ account, run }: { readonly account?: Account; rea
   const { plan, problem = "" } = useMemo(() => planIn(text), [text]);
   // An app with OAuth is installed before its bot joins a room.
   const created = plan?.change.manifest.redirectUrls[0] ? undefined : t("bot.created");
+  const isCreated = account === undefined && secrets.length > 0;
   const submit: Submit = (value) =>
     plan &&
     run(
@@ -86,37 +87,39 @@ export function ManifestForm({ account, run }: { readonly account?: Account; rea
     );
   return (
     <Form onSubmit={submit}>
-      <section>
-        <label htmlFor={id}>{t("manifest.label")}</label>
-        <textarea
-          id={id}
-          dir="ltr"
-          rows={plan ? 3 : 6}
-          spellCheck={false}
-          value={text}
-          onChange={({ target }) => setText(target.value)}
-        />
-        <small>{t("manifest.hint")}</small>
-        <Alert text={problem} />
-        {plan && <Summary plan={plan} />}
-        {plan && !account && (
-          <Field
-            label={t("manifest.username")}
-            name="name"
-            required
-            autoCapitalize="none"
-            defaultValue={plan.change.displayName?.toLowerCase().replace(/\s+/g, "-")}
+      {!isCreated && (
+        <section>
+          <label htmlFor={id}>{t("manifest.label")}</label>
+          <textarea
+            id={id}
+            dir="ltr"
+            rows={plan ? 3 : 6}
+            spellCheck={false}
+            value={text}
+            onChange={({ target }) => setText(target.value)}
           />
-        )}
-        {plan && (
-          <div className="row-buttons">
-            <PrimaryButton
-              type="submit"
-              label={account ? t("manifest.apply") : t("manifest.create")}
+          <small>{t("manifest.hint")}</small>
+          <Alert text={problem} />
+          {plan && <Summary plan={plan} />}
+          {plan && !account && (
+            <Field
+              label={t("manifest.username")}
+              name="name"
+              required
+              autoCapitalize="none"
+              defaultValue={plan.change.displayName?.toLowerCase().replace(/\s+/g, "-")}
             />
-          </div>
-        )}
-      </section>
+          )}
+          {plan && (
+            <div className="row-buttons">
+              <PrimaryButton
+                type="submit"
+                label={account ? t("manifest.apply") : t("manifest.create")}
+              />
+            </div>
+          )}
+        </section>
+      )}
       {secrets.map(([label, value]) => value && <Secret key={label} label={label} value={value} />)}
       {secrets.length > 0 && (
         <Status text={t("manifest.apiUrl", { url: `${location.origin}/api/` })} />
@@ -129,7 +132,9 @@ function Summary({ plan: { change, lacking } }: { readonly plan: AppPlan }) {
   const { manifest, commands, requestUrl, otherUrls } = change;
   const listOf = (items: readonly string[]) => [...new Set(items)].filter(Boolean).join(", ");
   const events = listOf(manifest.events);
-  const names = listOf(commands.commands.map(({ name }) => `/${name}`));
+  const hidden = hiddenCommands(commands.commands);
+  const all = commands.commands.map(({ name }) => `/${name}`);
+  const names = listOf(all.filter((name) => !hidden.includes(name)));
   const urls = listOf([requestUrl, ...(otherUrls?.urls ?? []).map(({ url }) => url)]);
   const redirects = listOf(manifest.redirectUrls);
   return (

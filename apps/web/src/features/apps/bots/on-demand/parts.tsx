@@ -47,7 +47,10 @@ export function BotRow({ bot, run, children }: PropsWithChildren<{ bot: Bot; run
   if (account === undefined) return null;
   const name = personName(account);
   const question = { title: t("bot.deleteQuestion", { name }), text: t("bot.deleteText") };
-  const isPaused = bot.requestUrlPaused || bot.tokens.some(({ paused }) => paused);
+  // An adopted bot works, although a webhook of its earlier maker may not.
+  const ofApp = bot.tokens.filter(({ kind }) => kind !== BotTokenKind.BOT_TOKEN_KIND_WEBHOOK);
+  const needed = ofApp.length > 0 ? ofApp : bot.tokens;
+  const isPaused = bot.requestUrlPaused || needed.some(({ paused }) => paused);
   const remove = async () =>
     (await confirm({ ...question, action: t("bot.delete") })) &&
     run(() => client.call("deleteBot", { botId: account.id }), t("bot.deleted", { name }));
