@@ -447,3 +447,16 @@ test("after the upgrade, the directory lifts its deactivation, though an admin o
   await provision({ accountId, active: true });
   expect(it.isGone(accountId)).toBe(false);
 });
+
+test("a room hears that a bot has stopped, although its webhook has stopped with it", async () => {
+  const { it, lea, tom, kim, roomId } = await company();
+  const botId = await botOf(it, lea.token, roomId);
+  await lea.call("createBotToken", { botId, kind: 3, roomId, secret: "w".repeat(22) });
+  await tom.call("setAccountActive", { username: "lea", active: false });
+  expect((await tom.call("reviewAccess", {}))?.paused).toHaveLength(2);
+  const { clock, log } = it.world;
+  const due = await clock.finish(askStore(log.chatStore, dueLater, { nowMs: clock.wallMs() }));
+  for (const id of due) await it.submit("fireLater", { id });
+  const last = (await kim.call("history", { roomId }))?.messages.at(-1);
+  expect(last?.body).toContain("bot has stopped");
+});

@@ -14,6 +14,7 @@ import {
   BOTS,
   type BotRow,
   CREDENTIALS,
+  CREDENTIALS_OF,
   type CredentialRow,
   closeSignIn,
   credentialOf,
@@ -58,8 +59,11 @@ function review(context: ApplyContext, credential: CredentialRow): void {
   if (token !== undefined) setPaused(context, token, paused);
   const hasStopped = paused && (token !== undefined || bot.requestUrl !== "");
   saveBot(context, hasStopped ? resealed(bot) : bot);
-  const notice = credential.kind === Kind.webhook ? NOTICES.webhook : NOTICES.bot;
-  if (hasStopped) tellRooms(context, credential, notice);
+  // A room gets one notice. If the bot's token has stopped too, keeping the webhook won't help.
+  const isOnlyWebhook =
+    credential.kind === Kind.webhook &&
+    !db.all(CREDENTIALS_OF, bot.accountId).some((one) => one.paused && one.kind === Kind.token);
+  if (hasStopped) tellRooms(context, credential, isOnlyWebhook ? NOTICES.webhook : NOTICES.bot);
 }
 
 /** A new key ends the URLs that the app was given to answer commands and clicks. */

@@ -18,6 +18,7 @@ export {
 export { openConflicts, reportingConflict } from "./conflicts.ts";
 export {
   CREDENTIALS,
+  CREDENTIALS_OF,
   type CredentialRow,
   counts,
   credentialOf,
