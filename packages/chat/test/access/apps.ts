@@ -18,7 +18,7 @@ export interface Code {
 export interface ScheduledPost {
   readonly id: number;
   readonly roomId: number;
-  readonly token: Secret;
+  readonly botId: number;
 }
 
 export class Apps {
@@ -127,18 +127,24 @@ export class Apps {
 
   /** As the leader's job does, once it is due. */
   async send(post: ScheduledPost): Promise<void> {
-    const [company, { id, roomId, token }] = [this.#company, post];
+    const [company, { id, roomId, botId }] = [this.#company, post];
     const lastSeq = () => company.rows.room(roomId)?.lastSeq;
     const before = lastSeq();
     this.posts.delete(post);
     await company.submit("fireLater", { id });
-    const breach = company.breachBy({ ...token, kind: "scheduled post" });
-    if (breach && lastSeq() !== before) throw breach;
+    if (this.#hasStopped(botId) && lastSeq() !== before)
+      throw new Breach("P13: a leaver's bot sends what it has scheduled");
+  }
+
+  #hasStopped(botId: number): boolean {
+    const company = this.#company;
+    const isIts = ({ kind, accountId }: Secret) => kind === "bot token" && accountId === botId;
+    return company.secrets.filter(isIts).every((token) => company.breachBy(token));
   }
 
   /** Trying these changes the chat, so only those are tried whose success would be a breach. */
   async tryWhatMustFail(): Promise<void> {
     for (const code of this.codes) if (this.breachByCode(code)) await this.redeem(code);
-    for (const post of this.posts) if (this.#company.breachBy(post.token)) await this.send(post);
+    for (const post of this.posts) if (this.#hasStopped(post.botId)) await this.send(post);
   }
 }

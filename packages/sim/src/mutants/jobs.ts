@@ -163,8 +163,8 @@ export const JOB_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "leavers-post-sent",
-    what: "a bot's scheduled post is sent although its token is paused",
-    edits: [{ file: LATER, search: "row.tokenId !== 0 &&", replacement: "false &&" }],
+    what: "a bot's scheduled post is sent although its only token is paused",
+    edits: [{ file: LATER, search: "author.bot && !isNotice &&", replacement: "false &&" }],
     caughtBy: ["later: exactly once"],
     seedsMax: 6,
     worlds: { ...FAILOVERS, hasLeavers: true },

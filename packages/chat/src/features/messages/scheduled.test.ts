@@ -307,27 +307,26 @@ async function withBot() {
   return { ...scene, tokenBy, stored };
 }
 
-test("P13: a bot's post is not sent while its token's issuer is away", async () => {
+test("P13: a bot that has stopped with its maker sends nothing that it has scheduled", async () => {
   const { ann, bob, tokenBy, fire, bodies } = await withBot();
-  const [ofBob, ofAnn] = [await tokenBy(bob), await tokenBy(ann)];
-  const ids = [await ofBob.schedule("leaver's"), await ofAnn.schedule("owner's")];
-  const afterwards = await ofBob.schedule("rehired");
+  const token = await tokenBy(bob);
+  const [meanwhile, afterwards] = [await token.schedule("away"), await token.schedule("back")];
   await ann.call("setAccountActive", { username: "bob", active: false });
-  for (const id of ids) await fire(id);
+  await fire(meanwhile);
   await ann.call("setAccountActive", { username: "bob", active: true });
-  for (const id of [...ids, afterwards]) await fire(id);
-  expect(await bodies()).toEqual(["first", "owner's", "rehired"]);
+  for (const id of [meanwhile, afterwards]) await fire(id);
+  expect(await bodies()).toEqual(["first", "back"]);
 });
 
-test("a bot's post outlasts its token only if the same issuer has given another", async () => {
-  const { ann, bob, tokenBy, fire, bodies, stored } = await withBot();
-  const [old, next] = [await tokenBy(bob), await tokenBy(bob), await tokenBy(ann)];
-  const id = await old.schedule("kept");
-  await old.schedule("cancelled");
+test("a bot's post outlasts the replacement of its token, but not the end of the last", async () => {
+  const { ann, bob, tokenBy, fire, bodies } = await withBot();
+  const [old, next] = [await tokenBy(bob), await tokenBy(ann)];
+  const [kept, dropped] = [await old.schedule("kept"), await old.schedule("dropped")];
   await old.revoke();
-  await fire(id);
+  await fire(kept);
   await next.revoke();
-  expect([await bodies(), stored()]).toEqual([["first", "kept"], []]);
+  await fire(dropped);
+  expect(await bodies()).toEqual(["first", "kept"]);
 });
 
 test("a bot's refused post does not count against its limit", async () => {

@@ -1,6 +1,7 @@
 // Reminders and scheduled messages. The leader's job proposes `fireLater` for what is due. That
 // command sends the message and deletes its row in one step, so a repeat finds nothing to do (P2).
 import {
+  BotTokenKind,
   encode,
   type LaterItem,
   LIMITS,
@@ -20,6 +21,7 @@ import {
   signInEnded,
 } from "../../checks.ts";
 import { erasedWithAccount, type Feature } from "../../feature.ts";
+import { kindOf } from "../../grants.ts";
 import { erasedByAge, erasedWithRoom, SWEPT_ROWS_MAX } from "../../life-cycle.ts";
 import { internalCommand, internalRead, read, write } from "../../operation.ts";
 import { scalar } from "../../sql/database.ts";
@@ -27,7 +29,7 @@ import { accountOf, canSeeMessage, readableRoom } from "../../state/access.ts";
 import { pending, since } from "../../state/catch-up.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
 import { messagesWhere } from "../../state/joins.ts";
-import { type AccountRow, NEVER } from "../../state/tables.ts";
+import { type AccountRow, PAUSED, type SignInRow } from "../../state/tables.ts";
 import type { ChatTime } from "../../state/time.ts";
 import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { checkLine, type Line, validateShown } from "../../text.ts";
@@ -128,9 +130,7 @@ export function schedule(
   if (send.threadRootSeq > 0) liveRoot(context, membership, send.threadRootSeq);
   const row = newRow(context, account, dueAtMs);
   holdFiles(context, account, send);
-  const content = { send: encode(SendCommand, send), card, source };
-  const tokenId = account.bot ? context.caller.sessionId : 0;
-  changeLater(context, row, { ...content, roomId: send.roomId, tokenId });
+  changeLater(context, row, { roomId: send.roomId, send: encode(SendCommand, send), card, source });
   return { id: row.id };
 }
 
@@ -273,12 +273,19 @@ function noItem(): ParleyError {
   return new ParleyError("LATER_NOT_FOUND", "That was already sent or removed.");
 }
 
+/** A bot that has stopped sends nothing (P13). Any token will do, so that one can be replaced. */
+function hasWorkingToken({ state }: ApplyContext, botId: number): boolean {
+  const works = ({ grants, expiresAtMs }: SignInRow) =>
+    kindOf(grants) === BotTokenKind.BOT_TOKEN_KIND_API && expiresAtMs !== PAUSED;
+  return state.signInsOf(botId).some(works);
+}
+
 /** Returns the new message's `seq`. A refusal has changed nothing. */
 function sendRow(context: ApplyContext, row: LaterRow, send: SendCommand): number | ParleyError {
   const author = accountOf(context, row.accountId);
   if (author.deactivated) return accountDeactivated(author);
-  if (row.tokenId !== 0 && context.state.signIn(row.tokenId)?.expiresAtMs !== NEVER)
-    return signInEnded();
+  const isNotice = send.clientMessageId.startsWith(NOTICE_PREFIX);
+  if (author.bot && !isNotice && !hasWorkingToken(context, author.id)) return signInEnded();
   if (context.state.messages.byClientId(author.id, send.clientMessageId) !== undefined)
     return new ParleyError("ID_REUSED", "The message's id was used for another message.");
   const post: NewMessage = { ...send, card: row.card, source: row.source };

@@ -117,7 +117,7 @@ export const APP_STEPS = {
     if (id === undefined) return;
     if (token.barredFrom?.has(roomId) || !company.rows.memberRow(roomId, token.accountId)?.role)
       throw new Breach("P12: a bot schedules a post for a room that it is not in");
-    company.apps.posts.add({ id, roomId, token });
+    company.apps.posts.add({ id, roomId, botId: token.accountId });
     turn.touch(token.issuerId);
   },
   fireLater: (turn, { apps }) => apps.send(turn.of([...apps.posts])),

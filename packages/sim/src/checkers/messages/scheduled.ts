@@ -1,7 +1,7 @@
 // Reminders and scheduled messages, modelled from the log. Each comes due once for each time that
 // it was given, and never before. A message is sent at most once, and not after it was cancelled.
 // In the end nothing overdue waits, and every node has exactly the messages that were sent, each
-// with its last text. A bot's post is not sent while the token that scheduled it is paused (P13).
+// with its last text. A bot's post is not sent while its only API token is paused (P13).
 import type { AppliedBatch, CommittedEntry } from "@parley/chat";
 import { STATE_VERSION_0_4_0 } from "@parley/chat/state-version";
 import { Event } from "@parley/protocol";
