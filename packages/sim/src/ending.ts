@@ -35,6 +35,7 @@ export interface EndingParts {
   membership(): Membership | undefined;
 }
 
+const SQLITE_CORRUPT = 11;
 /** How often it is looked whether all is well. */
 const LOOK_US = 50_000;
 /** How long after the last fault everything must be equal everywhere again. */
@@ -152,8 +153,15 @@ export class Ending {
           detail: `${name}: the tables give hash ${recomputed}, the running one is ${hash}`,
         });
       }
-      const content = finalContent(opened.db, opened.reader, bucket?.objects);
-      nodes.push({ nodeId: raftId, appliedIndex, hash, ...content });
+      try {
+        const content = finalContent(opened.db, opened.reader, bucket?.objects);
+        nodes.push({ nodeId: raftId, appliedIndex, hash, ...content });
+      } catch (cause) {
+        // The hash covers no index, so damage to one shows only here.
+        if (((cause as { errcode?: number }).errcode ?? 0) % 256 !== SQLITE_CORRUPT) throw cause;
+        report({ property: "State Machine Safety", detail: `${name} has a damaged chat file` });
+        return undefined;
+      }
     }
     return nodes;
   }
