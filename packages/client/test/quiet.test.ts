@@ -1,4 +1,5 @@
 // A quiet client says what it shows, and leaves the signs of life to its node.
+import { MemberView, messageOf } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { type ClientWorld, newWorld, startedWorld } from "./client-world.ts";
 import { SeededRandom } from "./virtual-world.ts";
@@ -155,6 +156,27 @@ test("nodes that are slower than a crowd expects get longer with each turn", asy
   const dialMs = (at: number) => cluster.dials[at]?.atMs ?? Number.NaN;
   const seconds = [2, 3, 4, 5].map((at) => Math.floor((dialMs(at) - dialMs(at - 1)) / 1_000));
   expect(seconds).toEqual([9, 17, 32, 32]);
+});
+
+test.each([
+  ["a majority", [1, 3], 1],
+  ["only itself", [1], 9],
+])("P7: a silent node's time in a crowd, if the last view hears %s", async (_, heard, seconds) => {
+  const world = await quietWorld();
+  const { client, clock, cluster, node } = world;
+  await crowd(world, 8_000);
+  const members = [1, 2, 3].map((nodeId) =>
+    messageOf(MemberView, { nodeId, heard: heard.includes(nodeId) }),
+  );
+  node(1).session.send({ cluster: { ...cluster.view(), members } });
+  await clock.advance(0);
+  node(2).greets = false;
+  for (const id of [1, 3]) node(id).kill();
+  void client.send(1, "skips its turns");
+  await clock.advance(30_000);
+  const at = cluster.dials.findIndex(({ address }) => address === node(2).address);
+  const waitedMs = (cluster.dials[at + 1]?.atMs ?? Number.NaN) - (cluster.dials[at]?.atMs ?? 0);
+  expect(Math.floor(waitedMs / 1_000)).toBe(seconds);
 });
 
 test("a client that dials a dead node in its turn goes on to a live one at once", async () => {

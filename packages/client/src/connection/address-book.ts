@@ -60,6 +60,8 @@ export class AddressBook {
   readonly #entries = new Map<string, Entry>();
   /** Ids of the nodes that the cluster hears from. */
   #heard: ReadonlySet<number> | undefined;
+  /** Whether they are a majority. If not, the view's own node may be the one that is cut off. */
+  #hearsMost = false;
   /** The address of each node in the last view. */
   #named: readonly (string | undefined)[] = [];
   readonly #random: Random;
@@ -127,6 +129,7 @@ export class AddressBook {
     const before = this.#heard;
     const heard = new Set(members.filter((one) => one.heard).map((one) => one.nodeId));
     this.#heard = heard;
+    this.#hearsMost = 2 * heard.size > members.length;
     for (const entry of this.#entries.values()) {
       if (entry.nodeId === 0) continue;
       const wasHeard = before === undefined || before.has(entry.nodeId);
@@ -171,6 +174,12 @@ export class AddressBook {
   failures(address: string): number {
     const entry = this.#entries.get(address);
     return entry === undefined || entry.welcomedAtMs !== undefined ? 0 : entry.failures;
+  }
+
+  /** By the last view, whether the node at this address is down. */
+  seemsDown(address: string): boolean {
+    const nodeId = this.#entries.get(address)?.nodeId ?? 0;
+    return this.#hearsMost && nodeId !== 0 && this.#heard?.has(nodeId) === false;
   }
 
   /** Whether each known node has one of its addresses among those given. */

@@ -235,8 +235,9 @@ export class Connection implements LinkListener {
 
   /** How long the node may take to open a link. It grows with the node's failures. */
   dialMs(address = ""): number {
-    const growth = Math.min(TIMING.dialGrowthMax, 1 + this.#needs.book.failures(address) / 2);
-    return TIMING.dialMs * growth + this.pace.dialPatienceMs;
+    const { book } = this.#needs;
+    const growth = Math.min(TIMING.dialGrowthMax, 1 + book.failures(address) / 2);
+    return TIMING.dialMs * growth + (book.seemsDown(address) ? 0 : this.pace.dialPatienceMs);
   }
 
   onOpen(link: Link): void {
@@ -279,12 +280,11 @@ export class Connection implements LinkListener {
   }
 
   #fail(link: Link, kind: Trouble["kind"], problem: string): void {
-    const { hedging } = this;
     this.problem = problem;
     this.trouble = { kind, address: link.address };
     if (kind === "unauthenticated") this.#needs.signIn.refused(link.token);
     if (kind === "refused" && link === this.link) this.pace.refused(link.address);
-    if (link === hedging.link) hedging.failed(link, kind === "timeout");
+    if (link === this.hedging.link) this.hedging.failed(link, kind === "timeout");
     else this.dispatch(kind === "unauthenticated" || kind === "behind" ? "auth-rejected" : "lost");
   }
 
