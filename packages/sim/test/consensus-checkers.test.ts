@@ -156,6 +156,16 @@ describe("leadership transfer", () => {
     expect(found).toEqual([]);
   });
 
+  test("allows it to somebody whose disk has lost what they acknowledged, in that term alone", () => {
+    const checker = twoLogs();
+    checker.onRaftMessageSent({ ...message(2, 1, "MsgAppResp", 2), index: 2 });
+    checker.onRestart(2, [entry(1, 1)]);
+    checker.onRaftMessageSent(message(1, 2, "MsgTimeoutNow", 2));
+    expect(found).toEqual([]);
+    checker.onRaftMessageSent(message(1, 2, "MsgTimeoutNow", 3));
+    expect(found).toHaveLength(1);
+  });
+
   test("catches one to somebody who lacks an entry, has another one, or has forgotten it", () => {
     const checker = twoLogs();
     checker.onRaftMessageSent(message(1, 2, "MsgTimeoutNow", 2));

@@ -1,7 +1,7 @@
 // The modals that are open, modelled from the log. One trigger opens at most one, whichever nodes
 // its app asks. A read shows exactly those that were open at its revision.
 import type { AppliedBatch, CommittedEntry } from "@parley/chat";
-import { type ListAppsResponse, ViewStep } from "@parley/protocol";
+import { Event, type ListAppsResponse, ViewStep } from "@parley/protocol";
 import type { Coverage } from "../../coverage.ts";
 import type { Checker, Report } from "../../observer.ts";
 import { type AppliedCommand, FirstApplied } from "../shared/first-applied.ts";
@@ -37,14 +37,15 @@ export class Modals implements Checker {
   }
 
   #follow({ command: { op }, applied: { index, deliveries } }: AppliedCommand): void {
-    // A refusal and a retry tell nobody anything.
-    if (deliveries.length === 0) return;
-    if (op?.$case === "sweep") this.#history.push({ index, id: undefined });
-    if (op?.$case === "closeView") {
+    if (op?.$case !== "sweep" && op?.$case !== "closeView" && op?.$case !== "showView") return;
+    // A refusal and a retry change no view. Any entry may tell that somebody's status has ended.
+    if (!deliveries.some(({ event }) => Event.decode(event).event?.$case === "views")) return;
+    if (op.$case === "sweep") this.#history.push({ index, id: undefined });
+    if (op.$case === "closeView") {
       this.#history.push({ index, id: 0 });
       this.#coverage.add("modals-closed");
     }
-    if (op?.$case !== "showView" || op.value.step !== ViewStep.VIEW_STEP_OPEN) return;
+    if (op.$case !== "showView" || op.value.step !== ViewStep.VIEW_STEP_OPEN) return;
     const { triggerRevision } = op.value;
     if (this.#spent.has(triggerRevision)) {
       const detail = `the trigger of revision ${triggerRevision} opens another at ${index}`;
