@@ -12,6 +12,8 @@ import { STEPS } from "./steps/index.ts";
 import { works } from "./tries.ts";
 
 const STORIES = IS_SOAK ? 3_000 : 40;
+/** Without a bound, a failing story is shrunk for half an hour before anybody hears of it. */
+const SHRINKS_MAX = 1_000;
 const LONG = { timeout: STORIES * 10_000 };
 const UNHURRIED = { numRuns: STORIES, interruptAfterTimeLimit: LONG.timeout };
 
@@ -32,7 +34,7 @@ test("P12, P13, P14: nobody gets into what is not theirs", LONG, async () => {
     expect(breach, company.story.join("\n")).toBeUndefined();
     for (const name of company.done) done.add(name);
   };
-  await fc.assert(fc.asyncProperty(stories, holds), UNHURRIED);
+  await fc.assert(fc.asyncProperty(fc.limitShrink(stories, SHRINKS_MAX), holds), UNHURRIED);
   // A step that is always refused has shown nothing.
   expect(Object.keys(STEPS).filter((name) => name in OPERATIONS && !done.has(name))).toEqual([]);
 });

@@ -168,8 +168,13 @@ export const OUTSIDE_STEPS = {
     // The owner confirms a match, unless they know that the account is somebody else's.
     const accountId = !byKey && (company.factsOf(id).holder ?? person) === person ? id : 0;
     const request = messageOf(ImportPersonRequest, { ...query, accountId });
+    const hadAddress = mailboxOf(company.rows, id).email !== "";
     const reply = await company.call("importPerson", request, token);
-    if (reply) company.factsOf(reply.accountId).holder ??= person;
+    if (reply === undefined) return;
+    const facts = company.factsOf(reply.accountId);
+    facts.holder ??= person;
+    // If it has an address now, the owner has given it.
+    if (!hadAddress) facts.address = {};
   },
   async "time passes"(turn, { world, story }) {
     const hours = turn.of([1, 1, 23]);
