@@ -116,7 +116,8 @@ export class SmallInternet {
   /** The command, at the visitor's. */
   parley(...args: string[]): Promise<Ran> {
     const options = this.#options(VISITOR);
-    return parley(args, { ...options, env: { ...options.env, HOME: this.dir } });
+    // In a clone that has run `npm start`, the command would find that cluster.
+    return parley(args, { ...options, cwd: this.dir, env: { ...options.env, HOME: this.dir } });
   }
 
   /** At the visitor's. It trusts only the authority's root. */
