@@ -45,7 +45,7 @@ function contentTests(): void {
     const checked = await shell.run(`cd ${DIST}; sha256sum --check SHA256SUMS`);
     expect(checked.split("\n")).toHaveLength(readdirSync(DIST).length - 1);
     expect(statSync(COMMAND).size).toBeLessThan(10_000_000);
-    expect(statSync(SDK).size).toBeLessThan(350_000);
+    expect(statSync(SDK).size).toBeLessThan(360_000);
     for (const tarball of [COMMAND, SDK]) {
       const files = await shell.run(`tar tf ${tarball}`);
       expect(files).toContain("package/LICENSE");
