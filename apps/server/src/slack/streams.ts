@@ -54,14 +54,14 @@ function streamOf(bot: Bot, { message, source }: Post, tail: StreamTail | undefi
 }
 
 /** `post` must be current. */
-export function append(bot: Bot, post: Post, chunks: readonly Fields[]): void {
+export async function append(bot: Bot, post: Post, chunks: readonly Fields[]): Promise<void> {
   const { streams } = bot.bots;
   const messageId = post.message.id;
   const { stored, first, pieces, ...open } = streamOf(bot, post, streams.tailOf(messageId));
   // It is refused now, because no later store could tell the app.
   grown(stored, [...open.chunks, ...chunks], first + pieces.length + 1);
-  streams.shareTail({ messageId, first, pieces: [...pieces, JSON.stringify(chunks)] });
   lookAfter(bot, post.message, STORE_GAP_MS);
+  await streams.shareTail({ messageId, first, pieces: [...pieces, JSON.stringify(chunks)] });
 }
 
 /** Stores the whole answer, with its last chunks and `more` fields. */
@@ -106,7 +106,7 @@ async function store(
 }
 
 function forget({ bots }: Bot, messageId: number): void {
-  bots.streams.shareTail({ messageId, first: 0, pieces: [] });
+  void bots.streams.shareTail({ messageId, first: 0, pieces: [] });
   looks.get(bots)?.get(messageId)?.timer.cancel();
   looks.get(bots)?.delete(messageId);
 }

@@ -36,13 +36,14 @@ const LINKS_PER_APP_MAX = 10;
 const CALLS_PER_ACCOUNT_MAX = 8;
 const REMEMBERED_CALLS_MAX = 4_096;
 const STREAMS_MAX = 1_024;
+const TAIL_WAIT_MS_MAX = 1_000;
 
 /** Undefined if the app has not acknowledged it. */
 type Outcome = AppReply | undefined;
 
 interface Parts extends LinkParts {
   readonly replica: LinkParts["replica"] &
-    Pick<Replica, "onApplied" | "tellApps" | "onApps" | "staleMs">;
+    Pick<Replica, "onApplied" | "tellApps" | "onApps" | "staleMs" | "view">;
   readonly authentication: Pick<Authentication, "keepAlive">;
   readonly fanOut: Pick<FanOut, "liveOf">;
   readonly nodeId: number;
@@ -148,9 +149,27 @@ export class AppLinks implements Apps, LinkOwner {
     return this.#tails.get(messageId);
   }
 
-  shareTail(tail: StreamTail): void {
+  /**
+   * Resolves once the peers in reach have it, or after a while. An app that is answered sooner
+   * could bring its next piece to a node that still lacks this one.
+   */
+  async shareTail(tail: StreamTail): Promise<void> {
+    const { replica, clock, nodeId } = this.#parts;
+    const [{ nodes, members }, callId] = [replica.view(), this.#nextCallId++];
+    const isHeard = (id: number) => members.some((one) => one.nodeId === id && one.heard);
+    let awaited = nodes.filter(({ id }) => id !== nodeId && isHeard(id)).length;
     this.#keepTail(tail);
-    this.#parts.replica.tellApps({ signal: { $case: "streamTail", value: tail } });
+    replica.tellApps({ signal: { $case: "streamTail", value: { ...tail, callId } } });
+    if (awaited === 0) return;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const timer = clock.after(TAIL_WAIT_MS_MAX, resolve);
+    this.#relayed.set(callId, () => {
+      awaited -= 1;
+      if (awaited === 0) resolve();
+    });
+    await promise;
+    timer.cancel();
+    this.#relayed.delete(callId);
   }
 
   #keepTail(tail: StreamTail): void {
@@ -212,8 +231,11 @@ export class AppLinks implements Apps, LinkOwner {
   #hear({ signal }: AppSignal, peerId: number): void {
     const { replica, clock } = this.#parts;
     if (signal?.$case === "ephemeral") this.#showHere(signal.value);
-    else if (signal?.$case === "streamTail") this.#keepTail(signal.value);
-    else if (signal?.$case === "outcome") {
+    else if (signal?.$case === "streamTail") {
+      this.#keepTail(signal.value);
+      const value = { id: signal.value.callId ?? 0, acknowledged: true, reply: undefined };
+      replica.tellApps({ signal: { $case: "outcome", value } }, peerId);
+    } else if (signal?.$case === "outcome") {
       const { id, acknowledged, reply = messageOf(AppReply, {}) } = signal.value;
       this.#relayed.get(id)?.(acknowledged ? reply : undefined);
     } else if (signal?.$case === "failed") {

@@ -111,7 +111,7 @@ export const ASSISTANT_METHODS: readonly Method[] = [
     checkScope(call.caller.identity, BotScope.BOT_SCOPE_WRITE);
     const post = await namedPost(call, call.args.ts);
     if ((await findRoom(call, call.args.channel))?.archived) throw new SlackError("is_archived");
-    append(call, post, chunksOf(call));
+    await append(call, post, chunksOf(call));
     return { channel: channelOf(call, post.message.roomId), ts: tsOf(post.message) };
   }),
 
