@@ -1,19 +1,23 @@
 // The bounds and refusals that many operations share.
-import { type Account, ParleyError, type Subject } from "@parley/protocol";
+import { type Account, ParleyError, type ServerText, type Subject } from "@parley/protocol";
 
-export function invalid(message: string, subject?: Subject): ParleyError {
+export function invalid(message: ServerText | string, subject?: Subject): ParleyError {
   return new ParleyError("INVALID_ARGUMENT", message, { subject });
 }
 
-export function denied(message: string, subject?: Subject): ParleyError {
+export function denied(message: ServerText | string, subject?: Subject): ParleyError {
   return new ParleyError("PERMISSION_DENIED", message, { subject });
 }
 
-export function tooLarge(message: string, subject?: Subject, limit = 0): ParleyError {
+export function tooLarge(message: ServerText | string, subject?: Subject, limit = 0): ParleyError {
   return new ParleyError("TOO_LARGE", message, { subject, limit });
 }
 
-export function limitReached(message: string, subject: Subject, limit: number): ParleyError {
+export function limitReached(
+  message: ServerText | string,
+  subject: Subject,
+  limit: number,
+): ParleyError {
   return new ParleyError("LIMIT_REACHED", message, { subject, limit });
 }
 
@@ -31,7 +35,7 @@ export function signInEnded(): ParleyError {
 }
 
 /** Throws INVALID_ARGUMENT unless the condition holds. */
-export function ensure(holds: boolean, message: string, subject?: Subject): void {
+export function ensure(holds: boolean, message: ServerText | string, subject?: Subject): void {
   if (!holds) throw invalid(message, subject);
 }
 

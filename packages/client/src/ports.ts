@@ -1,6 +1,6 @@
 // Everything the client needs from outside, as interfaces: a process or a browser page wires real
 // ones, the simulator virtual ones, and the client cannot tell them apart.
-import type { NodeAddress } from "@parley/protocol";
+import type { NodeAddress, ServerText } from "@parley/protocol";
 
 export interface Timer {
   cancel(): void;
@@ -63,6 +63,7 @@ export interface OutboxFailure {
   readonly subject?: string;
   readonly limit?: number;
   readonly named?: string;
+  readonly text?: ServerText;
 }
 
 /** A file that was uploaded and belongs to a message that waits. */

@@ -2,6 +2,7 @@
 // for people and, where a retry helps, a delay. The .proto files declare the reasons.
 import type { Error as WireError } from "./generated/parley/v1/errors.ts";
 import { REASONS, type SUBJECTS } from "./generated/reasons.ts";
+import { type ServerText, textFromWire, textToWire, untranslated } from "./server-text.ts";
 
 /** gRPC status codes, by their standard names (grpc/status). */
 export const StatusCode = {
@@ -53,9 +54,13 @@ export class ParleyError extends Error {
   readonly subject: string;
   readonly limit: number;
   readonly named: string;
+  /** `message` with its id and values, for showing it in another language. */
+  readonly text: ServerText;
 
-  constructor(reason: Reason, message: string, details: ParleyErrorDetails = {}) {
-    super(message);
+  constructor(reason: Reason, message: ServerText | string, details: ParleyErrorDetails = {}) {
+    const text = typeof message === "string" ? untranslated(message) : message;
+    super(text.english);
+    this.text = text;
     this.reason = reason;
     this.code = REASONS[reason];
     this.retryAfterMs = details.retryAfterMs ?? 0;
@@ -77,6 +82,7 @@ export class ParleyError extends Error {
       subject: this.subject,
       limit: this.limit,
       named: this.named,
+      messageReference: textToWire(this.text),
     };
   }
 
@@ -84,7 +90,9 @@ export class ParleyError extends Error {
   static fromWire(error: WireError): ParleyError {
     const known = Object.hasOwn(REASONS, error.reason);
     const reason = known ? (error.reason as Reason) : "INTERNAL";
-    const message = known ? error.message : `${error.reason}: ${error.message}`;
+    const message = known
+      ? textFromWire(error.message, error.messageReference)
+      : `${error.reason}: ${error.message}`;
     return new ParleyError(reason, message, error as ParleyErrorDetails);
   }
 

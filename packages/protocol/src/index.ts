@@ -16,5 +16,6 @@ export * from "./quiet-hours.ts";
 export * from "./renewed.ts";
 export * from "./role-name.ts";
 export * from "./room-copy.ts";
+export * from "./server-text.ts";
 export * from "./unseen.ts";
 export * from "./wire.ts";

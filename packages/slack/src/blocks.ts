@@ -5,6 +5,7 @@ import { partsOfButtons } from "./buttons.ts";
 import { type Draft, partOf, partWith, rowOf, span, urlOf } from "./draft.ts";
 import { lineOfMrkdwn, partsOfMrkdwn, spansOfMrkdwn } from "./mrkdwn.ts";
 import { partsOfMarkdown, partsOfRichText, spansIn } from "./rich-text.ts";
+import { texts } from "./texts.ts";
 import { type Fields, fieldsOf, isFields, listOf, parsedUrl, textOf } from "./values.ts";
 
 const {
@@ -83,8 +84,11 @@ function partsOfBlock(draft: Draft, block: Fields): CardPart[] {
     case "table":
       return tableOf(draft, block.rows);
     default: {
-      const note = `Parley can't show a block of the type “${draft.text(block.type).slice(0, 64)}”.`;
-      return [...wordsWithin(draft, block), ...partOf(NOTE, [span(note, { italic: true })])];
+      const note = texts.cardBlock({ type: draft.text(block.type).slice(0, 64) });
+      return [
+        ...wordsWithin(draft, block),
+        ...partOf(NOTE, [span(note.english, { italic: true })]),
+      ];
     }
   }
 }

@@ -2,6 +2,7 @@
 import { Card, CardPart, CardPartKind, type CardSpan, LIMITS } from "@parley/protocol";
 import { cutToBytes, elementsIn } from "@parley/protocol/cards";
 import { partOf, span } from "./draft.ts";
+import { texts } from "./texts.ts";
 
 /** The longest parts are cut first, so that a title and buttons outlast a log between them. */
 const PART_BYTES = [15_000, 11_000, 7_000, 3_500, 1_500];
@@ -11,9 +12,7 @@ const ELEMENT_BYTES = 12;
 const NOTICE = {
   framed: false,
   colour: "",
-  parts: partOf(CardPartKind.CARD_PART_KIND_NOTE, [
-    span("This message was too long, so some of it is missing.", { italic: true }),
-  ]),
+  parts: partOf(CardPartKind.CARD_PART_KIND_NOTE, [span(texts.cardCut.english, { italic: true })]),
 };
 
 /** `isCut`: some of it was not even read. */

@@ -7,10 +7,12 @@ import {
   BotScope,
   LIMITS,
   ParleyError,
+  type ServerText,
 } from "@parley/protocol";
 import { cutToBytes } from "@parley/protocol/cards";
 import { parse } from "yaml";
 import { EVENTS } from "./events.ts";
+import { texts } from "./texts.ts";
 import { type Fields, fieldsOf, isAbsent, isFields, isTrue, listOf, textOf } from "./values.ts";
 
 const {
@@ -118,18 +120,18 @@ export function readManifest(text: string): AppPlan {
   };
 }
 
-function refusal(sentence: string): ParleyError {
+function refusal(sentence: ServerText): ParleyError {
   return new ParleyError("INVALID_ARGUMENT", sentence);
 }
 
 function documentIn(text: string): Fields {
   const { manifestBytesMax: max } = LIMITS;
-  if (text.length > max) throw refusal(`A manifest can be at most ${max / 1_024} KiB.`);
+  if (text.length > max) throw refusal(texts.manifestLarge({ count: max / 1_024 }));
   const value = fieldsOf(valueIn(text.trim()));
   // Slack's API exports it inside an answer.
   const root = isFields(value.manifest) ? value.manifest : value;
   if (isFields(root.display_information)) return root;
-  throw refusal("This is not a Slack app's manifest: it has no display_information.");
+  throw refusal(texts.manifestNone);
 }
 
 function valueIn(text: string): unknown {
@@ -140,7 +142,7 @@ function valueIn(text: string): unknown {
       return parse(text, { logLevel: "error", uniqueKeys: false, merge: true });
     } catch (cause) {
       const [why = ""] = String((cause as Error).message).split("\n");
-      throw refusal(`The manifest is neither JSON nor YAML: ${why.replace(/:$/, "")}.`);
+      throw refusal(texts.manifestSyntax({ detail: why.replace(/:$/, "") }));
     }
   }
 }
@@ -161,7 +163,7 @@ function commandsOf(given: unknown) {
   const commands = listOf(given).map(({ command, description, usage_hint, url, should_escape }) => {
     const name = lineOf(command).replace(/^\//, "").toLowerCase();
     if (!/^[a-z\d_-]{1,32}$/.test(name)) {
-      throw refusal(`The command /${name.slice(0, 40)} must have 1–32 letters, digits, - and _.`);
+      throw refusal(texts.manifestCommand({ name: name.slice(0, 40) }));
     }
     const about = [description, usage_hint].map(lineOf).filter(Boolean).join(": ");
     return {
@@ -172,7 +174,7 @@ function commandsOf(given: unknown) {
     };
   });
   const { botCommandsMax: max } = LIMITS;
-  if (commands.length > max) throw refusal(`A bot can have ${max} commands.`);
+  if (commands.length > max) throw refusal(texts.manifestCommands({ count: max }));
   return commands;
 }
 
@@ -193,5 +195,5 @@ function urlsOf(settings: Fields, commands: readonly { name: string; url: unknow
 function addressIn(field: string, value: unknown): string {
   const url = lineOf(value);
   if (/^https?:\/\/[^\s<>{}]+$/i.test(url)) return url;
-  throw refusal(`The manifest's ${field} is no address. Replace it with where the app runs.`);
+  throw refusal(texts.manifestAddress({ field }));
 }

@@ -3,6 +3,7 @@ import {
   CardPartKind,
   LIMITS,
   ParleyError,
+  type ServerText,
   type ViewBlock,
   type ViewContent,
 } from "@parley/protocol";
@@ -10,6 +11,7 @@ import { cleanBlocks, partsOfBlocks } from "./blocks.ts";
 import { wordsOf } from "./buttons.ts";
 import { Draft, type Names, partOf, span } from "./draft.ts";
 import { elementOf, type SlackIds } from "./inputs.ts";
+import { texts } from "./texts.ts";
 import { type Fields, fieldsOf, isFields, isTrue, listOf, textOf } from "./values.ts";
 
 /** The field that holds a block's buttons and inputs, by its type. */
@@ -87,9 +89,11 @@ function blockOf(draft: Draft, block: Fields, ids: SlackIds): ViewBlock {
   const elements = given.flatMap((one) => {
     const element = elementOf(draft, one, ids);
     if (element === undefined) {
-      const lack = `Parley can't show an element of the type “${textOf(one.type).slice(0, 64)}”.`;
+      const lack = texts.cardElement({ type: textOf(one.type).slice(0, 64) });
       if (required) throw invalid(lack);
-      parts.push(...partOf(CardPartKind.CARD_PART_KIND_NOTE, [span(lack, { italic: true })]));
+      parts.push(
+        ...partOf(CardPartKind.CARD_PART_KIND_NOTE, [span(lack.english, { italic: true })]),
+      );
       return [];
     }
     if (!isInput) return { ...element, dispatches: true };
@@ -100,6 +104,6 @@ function blockOf(draft: Draft, block: Fields, ids: SlackIds): ViewBlock {
   return { id: textOf(block.block_id), card: parts.length === 0 ? undefined : card, elements };
 }
 
-function invalid(sentence: string): ParleyError {
+function invalid(sentence: ServerText | string): ParleyError {
   return new ParleyError("INVALID_ARGUMENT", sentence);
 }

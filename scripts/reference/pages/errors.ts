@@ -25,7 +25,9 @@ export function pages(): Page[] {
   const subjects = CONTRACT.flatMap((file) => file.subjects);
   const blocks = [
     prose("errors"),
-    ...typeBlocks(PAGE, named(MESSAGES, "Error")),
+    ...["Error", "TextReference", "TextValue"].flatMap((type) =>
+      typeBlocks(PAGE, named(MESSAGES, type)),
+    ),
     "## Of any operation",
     table(HEAD, from("SOURCE_ANY_OPERATION").map(rowOf)),
     "A write can also fail with these.",

@@ -47,7 +47,9 @@ export function toStatus(cause: unknown): StatusObject {
   if (error.retryAfterMs > 0) metadata.set("parley-retry-after-ms", String(error.retryAfterMs));
   if (error.leaderId > 0) metadata.set("parley-leader", String(error.leaderId));
   const details = error.message.slice(0, DETAILS_LENGTH_MAX).toWellFormed();
-  const wire = WireError.encode({ ...error.toWire(), message: details }).finish();
+  // The values are parts of the message, so they are left out if that is too long.
+  const cut = details === error.message ? {} : { message: details, messageReference: undefined };
+  const wire = WireError.encode({ ...error.toWire(), ...cut }).finish();
   metadata.set("parley-error-bin", Buffer.from(wire));
   return { code: error.code, details, metadata };
 }

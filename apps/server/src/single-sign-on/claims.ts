@@ -2,6 +2,7 @@
 import type { Claims } from "@parley/chat";
 import { signOnFailed } from "@parley/chat/identity";
 import { GOOGLE, isSharedIssuer, isTenantGuest, type SignOnConfig } from "@parley/config";
+import { texts } from "./texts.ts";
 
 type Said = Readonly<Record<string, unknown>>;
 
@@ -12,9 +13,7 @@ export function textOf(claim: unknown): string {
 /** Throws SIGN_ON_FAILED if the settings would let in anybody with a Microsoft account. */
 export function checkIssuer({ issuer, allowed_domains }: SignOnConfig): void {
   if (isSharedIssuer(issuer) && allowed_domains === undefined) {
-    throw signOnFailed(
-      "Single sign-on is off, since its issuer admits any Microsoft account. Ask an admin to put the tenant's id into sign_on.issuer.",
-    );
+    throw signOnFailed(texts.anyTenant);
   }
 }
 
@@ -77,11 +76,7 @@ function checkDomain(
 ): void {
   if (allowed === undefined || (verified.includes("@") && allowed.includes(domain.toLowerCase())))
     return;
-  if (typed === "")
-    throw signOnFailed("The provider sent no email address. Ask an admin to add the email claim.");
-  if (verified === "")
-    throw signOnFailed(
-      "The provider hasn't verified your email address. Verify it there, or ask an admin.",
-    );
-  throw signOnFailed(`Sign in with your account at ${allowed.join(" or ")}.`);
+  if (typed === "") throw signOnFailed(texts.noClaim);
+  if (verified === "") throw signOnFailed(texts.signOnUnverified);
+  throw signOnFailed(texts.signOnDomain({ domains: allowed.join(" or ") }));
 }

@@ -1,5 +1,8 @@
 // Says what went wrong with the provider, and who can mend it. No sentence holds a token.
 
+import type { ServerText } from "@parley/protocol";
+import { texts } from "./texts.ts";
+
 /** The message of each is the host that was asked. */
 export class Unreachable extends Error {}
 export class UserInfoFailed extends Error {}
@@ -10,7 +13,7 @@ type Link = Partial<Record<"code" | "claim" | "error" | "status" | "attribute" |
 const CAUSES_MAX = 5;
 
 export interface ProviderProblem {
-  readonly text: string;
+  readonly text: ServerText;
   /** Set if it keeps everybody from signing in. */
   readonly fault?: "outage" | "refusal";
 }
@@ -24,43 +27,45 @@ export function providerProblem(error: unknown): ProviderProblem {
   const word = (field: keyof Link) =>
     chain
       .map((one) => one[field])
-      .findLast((it) => typeof it === "string" && /^\w{1,64}$/.test(it));
+      .findLast((it): it is string => typeof it === "string" && /^\w{1,64}$/.test(it));
   const outage = [500, 502, 503, 504].find((status) => has("status", status));
   const unreachable = chain.find((one): one is Unreachable => one instanceof Unreachable);
   if (error instanceof UserInfoFailed) {
     const status = chain.map((one) => one.status).find(Number.isInteger);
-    const text = `The provider's UserInfo endpoint at ${error.message} failed (${status ?? word("code") ?? "timeout"}). Try again later, or ask an admin.`;
+    const text = texts.userInfoFailed({
+      host: error.message,
+      code: String(status ?? word("code") ?? "timeout"),
+    });
     return outage || unreachable ? { text, fault: "outage" } : { text };
   }
   if (outage || unreachable) {
-    const where = unreachable ? ` at ${unreachable.message}` : "";
-    return {
-      text: `The provider doesn't answer${where} (${outage ?? word("code") ?? "timeout"}). Try again later. Admins can use their password.`,
-      fault: "outage",
-    };
+    const code = String(outage ?? word("code") ?? "timeout");
+    const text = unreachable
+      ? texts.providerAtAway({ host: unreachable.message, code })
+      : texts.providerAway({ code });
+    return { text, fault: "outage" };
   }
-  if (has("error", "invalid_grant", "invalid_code"))
-    return { text: "That sign-in was used already, or took too long. Sign in again." };
+  if (has("error", "invalid_grant", "invalid_code")) return { text: texts.signOnUsed };
   if (has("error", "access_denied"))
     return {
-      text: "The provider didn't let you in. Try again, or ask an admin for access to Parley.",
+      text: texts.signOnDenied,
     };
   if (has("error", "invalid_client", "unauthorized_client") || has("status", 401)) {
     return {
-      text: "The provider refused Parley's client id or secret. Ask an admin to check them. Secrets expire.",
+      text: texts.signOnClient,
       fault: "refusal",
     };
   }
   if (has("claim", "exp", "nbf", "iat", "auth_time"))
     return {
-      text: "The provider's clock and Parley's differ by minutes. Ask an admin to set them.",
+      text: texts.signOnClock,
     };
   if (has("attribute", "issuer") || has("claim", "iss") || has("status", 404)) {
     return {
-      text: "The provider has another issuer. Ask an admin to copy it exactly into sign_on.issuer.",
+      text: texts.signOnIssuer,
     };
   }
   return {
-    text: `Parley can't use the provider's answer (${word("error") ?? word("code") ?? "invalid"}). Ask an admin to check its settings.`,
+    text: texts.signOnAnswer({ code: word("error") ?? word("code") ?? "invalid" }),
   };
 }

@@ -12,6 +12,7 @@ import { checkIssuer, isSufficient, readClaims, textOf } from "./claims.ts";
 import { ClientAuthentication } from "./client-authentication.ts";
 import type { SignOnParts } from "./port.ts";
 import { providerProblem, Unreachable, UserInfoFailed } from "./problems.ts";
+import { texts } from "./texts.ts";
 
 const CALLBACK_PATH = "/sign-on";
 const LOGOUT_EVENT = "http://schemas.openid.net/event/backchannel-logout";
@@ -66,7 +67,7 @@ export class Provider {
     const callback = this.#callback(url);
     const { state, nonce, verifier } = checksOf(secret);
     if (callback.searchParams.get("state") !== state) {
-      throw signOnFailed("This sign-in was begun somewhere else. Sign in again from here.");
+      throw signOnFailed(texts.signOnElsewhere);
     }
     if (this.#exchanges >= EXCHANGES_MAX) {
       throw new ParleyError("OVERLOADED", "too many sign-ins at once", { retryAfterMs: 1_000 });
@@ -109,14 +110,14 @@ export class Provider {
   probe(): Promise<Contact> {
     return this.#discover().then(
       () => ({}),
-      (cause: unknown) => ({ problem: providerProblem(cause).text }),
+      (cause: unknown) => ({ problem: providerProblem(cause).text.english }),
     );
   }
 
   #callback(address: string): URL {
     const url = URL.parse(address);
     if (url?.pathname === CALLBACK_PATH && this.#parts.origins.has(url.origin)) return url;
-    throw signOnFailed("Open Parley at one of its configured addresses, and sign in there.");
+    throw signOnFailed(texts.signOnAddress);
   }
 
   /** Undefined if there is none, or if it fails and the ID token will do. */
@@ -134,7 +135,7 @@ export class Provider {
       const failure = new UserInfoFailed(URL.parse(endpoint)?.host, { cause });
       if (!isSufficient(this.#parts.config, idToken)) throw failure;
       const { text } = providerProblem(failure);
-      this.#warn("sign_on_user_info", `single sign-on used the ID token alone: ${text}`);
+      this.#warn("sign_on_user_info", `single sign-on used the ID token alone: ${text.english}`);
       return undefined;
     }
   }
@@ -180,11 +181,12 @@ export class Provider {
     try {
       return await work();
     } catch (cause) {
-      const { text: problem, fault } = providerProblem(cause);
+      const { text, fault } = providerProblem(cause);
+      const problem = text.english;
       // Any visitor can cause the other failures, and must not be able to raise an alert.
       if (fault !== undefined) this.#parts.onContact?.({ problem, isRefusal: fault === "refusal" });
       this.#warn("sign_on", `single sign-on failed: ${problem}`);
-      throw signOnFailed(problem);
+      throw signOnFailed(text);
     }
   }
 

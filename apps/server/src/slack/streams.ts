@@ -10,6 +10,7 @@ import { objectIn } from "./arguments.ts";
 import { type Bot, contentFor } from "./call.ts";
 import { type Source, sourceOf, storedSource } from "./content.ts";
 import { SlackError, slackErrorOf } from "./errors.ts";
+import { texts } from "./texts.ts";
 
 const STORE_GAP_MS = 500;
 const STORE_MS_MAX = 4_000;
@@ -17,7 +18,7 @@ const STORE_MS_MAX = 4_000;
 const NO_WORDS = "…";
 const UNFINISHED = {
   type: "context",
-  elements: [{ type: "plain_text", text: "The app did not finish this answer." }],
+  elements: [{ type: "plain_text", text: texts.cardUnfinished.english }],
 };
 /** An open stream leaves room for that note. */
 const OPEN_BYTES_MAX = LIMITS.postSourceBytesMax - 256;

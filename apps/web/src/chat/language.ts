@@ -3,7 +3,7 @@ import { ObservableValue } from "@parley/client/browser";
 import { bestLanguage, type Catalogue, type Language } from "@parley/languages";
 import { languageFile } from "../text/language-files.ts";
 import { isPseudo, locale, setLocale } from "../text/locale.ts";
-import { loadServerTexts } from "../text/server-words.ts";
+import { loadReleasedSentences } from "../text/server-words.ts";
 import { onKeptElsewhere, read, write } from "./local-storage.ts";
 import { keepLoading } from "./network.ts";
 
@@ -35,7 +35,7 @@ function show(language: Language, texts: Catalogue): void {
 function follow(): Promise<void> {
   const language = isPseudo ? "en" : bestLanguage([chosen, ...navigator.languages]);
   const textsOf = async (): Promise<Catalogue> => {
-    const mayFail = loadServerTexts().catch(() => {});
+    const mayFail = loadReleasedSentences().catch(() => {});
     return (await Promise.all([languageFile<Catalogue>(language, "texts"), mayFail]))[0] ?? {};
   };
   stopLoading();

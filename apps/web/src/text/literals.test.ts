@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { slotsOf } from "./icu.ts";
 
 const SOURCES = fileURLToPath(new URL("../", import.meta.url));
-const CATALOGUE = /(?:^|\/)(?:audit-|server-|worker-)?texts\.ts$/;
+const CATALOGUE = /(?:^|\/)(?:audit-|worker-)?texts\.ts$/;
 
 interface Syntax {
   readonly type: string;
@@ -126,7 +126,9 @@ const sources = readdirSync(SOURCES, { recursive: true, encoding: "utf8" }).filt
   (name) => /\.tsx?$/.test(name) && !/\.test\.tsx?$/.test(name),
 );
 const catalogues = sources.filter((file) => CATALOGUE.test(file));
-const code = sources.filter((file) => !CATALOGUE.test(file) && file !== "text/english-problems.ts");
+/** The texts of errors, and the sentences of released servers. */
+const OTHER_TEXTS = /^text\/(?:english-problems\.ts$|releases\/)/;
+const code = sources.filter((file) => !CATALOGUE.test(file) && !OTHER_TEXTS.test(file));
 
 /** The keys that a catalogue defines itself, without those that it includes. */
 function keysIn(catalogue: string): string[] {
@@ -152,7 +154,7 @@ test("no text is read before it is shown, since the language can change", () => 
 });
 
 // The servers choose among these.
-const OF_SERVERS = /^(?:act|detail|server|pushed)\./;
+const OF_SERVERS = /^(?:act|detail)\./;
 
 test.each(catalogues)("every text of %s is said in its folder", (catalogue) => {
   const folder = catalogue === "text/texts.ts" ? "" : `${dirname(catalogue)}/`;

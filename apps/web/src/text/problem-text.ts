@@ -1,7 +1,7 @@
 // Error texts load after the page, and an early error waits briefly for them. The fallback is the
 // server's own message.
 
-import { ObservableValue, type Reason, type Subject } from "@parley/client/browser";
+import { ObservableValue, type Reason, type Subject, textFromWire } from "@parley/client/browser";
 import { filledIn } from "./catalogue.ts";
 import { rememberHelp } from "./problem-help.ts";
 import type { Problem } from "./problems.ts";
@@ -54,10 +54,11 @@ export function problemText(cause: unknown): string {
     const what = t(why === "offline" ? "outage.offline" : "outage.unreachable");
     return t(problem.subject === "write" ? "outage.unsure" : "outage.again", { what });
   }
-  const message = inPageLanguage(problem.message);
+  const text = problem.text ?? textFromWire(problem.message, undefined);
+  const message = inPageLanguage(text);
   const { reason, subject, limit, named, retryAfterMs } = problem;
   const saying = texts?.sayingOf(
-    { reason, subject, limit, named, retryAfterMs, message },
+    { reason, subject, limit, named, retryAfterMs, message, text },
     ofFeatures,
   );
   if (saying === undefined) return inOwnWords(message);

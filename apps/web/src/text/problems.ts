@@ -1,5 +1,5 @@
 // Maps an error's reason and subject to a text. Loaded lazily by problem-text.ts.
-import type { Reason, Subject } from "@parley/client/browser";
+import type { Reason, ServerText, Subject } from "@parley/client/browser";
 import { translated } from "./catalogue.ts";
 import { englishProblems } from "./english-problems.ts";
 import { slotsOf } from "./icu.ts";
@@ -13,6 +13,7 @@ export type ProblemKey = keyof typeof englishProblems;
 export interface Problem {
   readonly reason: string;
   readonly message: string;
+  readonly text?: ServerText | undefined;
   readonly subject?: string | undefined;
   readonly limit?: number | undefined;
   readonly named?: string | undefined;
@@ -227,9 +228,14 @@ export function sayingOf(
     count: Math.max(1, Math.ceil(retryAfterMs / 1000)),
   };
   const [ofFeature] = ofFeatures.flatMap((texts) => own(own(texts, reason) ?? {}, subject) ?? []);
-  const text = ofFeature?.() ?? textOf(own(choice, subject) ?? choice.other);
+  const key = own(choice, subject);
+  const ofSubject = ofFeature?.() ?? (key && textOf(key));
   // An error may lack a value that its text needs, or have one that can't be shown.
-  return { text: canFill(text, values) ? text : textOf(choice.other), values };
+  if (ofSubject !== undefined && canFill(ofSubject, values)) return { text: ofSubject, values };
+  const ofReason = textOf(choice.other);
+  // A sentence with an id was written for people, and says more than its reason does.
+  const wouldHideSentence = Boolean(problem.text?.id) && !slotsOf(ofReason).has("message");
+  return { text: wouldHideSentence ? "{message}" : ofReason, values };
 }
 
 function textOf(key: ProblemKey): string {

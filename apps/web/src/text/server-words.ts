@@ -1,31 +1,34 @@
-// The API speaks English. Those of its sentences that people meet are known by their wording, and
-// are shown in the page's language.
-import { filledIn, translated } from "./catalogue.ts";
+// Shows the texts of the servers and the importer in the page's language. Each brings its English
+// along, so the page holds only the translations.
+import type { ServerText } from "@parley/client/browser";
+import { filledIn } from "./catalogue.ts";
 import { locale } from "./locale.ts";
 
-/** Longer ones are none of ours, and matching them could take long. */
-const LENGTH_MAX = 400;
-
-let known: readonly { key: string; text: string; pattern: RegExp }[] = [];
+let released: typeof import("./releases/0.4.0/sentences.ts") | undefined;
 
 /** Only a page in another language than English needs them. */
-export async function loadServerTexts(): Promise<void> {
-  const { english } = await import("./on-demand/server-texts.ts");
-  known = Object.entries(english).map(([key, text]) => {
-    const escaped = text.replace(/[.*+?^$()|[\]\\]/g, "\\$&");
-    return { key, text, pattern: new RegExp(`^${escaped.replace(/\{(\w+)\}/g, "(?<$1>.+?)")}$`) };
-  });
+export async function loadReleasedSentences(): Promise<void> {
+  released = await import("./releases/0.4.0/sentences.ts");
 }
 
-/** A sentence that is not known stays as it is. The slot `why` holds another one. */
-export function inPageLanguage(words: string): string {
-  if (locale.language === "en" || words.length > LENGTH_MAX) return words;
-  for (const { key, text, pattern } of known) {
-    const match = pattern.exec(words);
-    if (match === null) continue;
-    const { why, count, ...values } = match.groups ?? {};
-    const own = { why: inPageLanguage(why ?? ""), count: Number(count) };
-    return filledIn(translated(key, text), { ...values, ...own });
+/** The English, unless the page has a translation that the text's values can fill. */
+export function inPageLanguage(text: ServerText): string {
+  const { id, values } =
+    text.id === "" ? (released?.recogniseSentence(text.english) ?? text) : text;
+  const translation = locale.texts[`server.${id}`];
+  if (translation === undefined) return text.english;
+  const shown = Object.entries(values).map(([name, value]) => [
+    name,
+    typeof value === "object" ? inPageLanguage(value) : value,
+  ]);
+  try {
+    return filledIn(translation, Object.fromEntries(shown));
+  } catch {
+    return text.english;
   }
-  return words;
+}
+
+/** For what Parley has written into a message or a card. Those have no field for an id. */
+export function storedInPageLanguage(english: string): string {
+  return inPageLanguage({ id: "", values: {}, english });
 }

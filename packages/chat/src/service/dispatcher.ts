@@ -311,7 +311,7 @@ export class Dispatcher implements AskedNode {
 export function withLeader(cause: unknown, replica: Pick<Replica, "view">): ParleyError {
   const error = ParleyError.from(cause);
   if (error.code !== StatusCode.UNAVAILABLE || error.leaderId !== 0) return error;
-  const { reason, message, retryAfterMs, revision } = error;
+  const { reason, text, retryAfterMs, revision } = error;
   const { leaderId } = replica.view();
-  return new ParleyError(reason, message, { retryAfterMs, revision, leaderId });
+  return new ParleyError(reason, text, { retryAfterMs, revision, leaderId });
 }

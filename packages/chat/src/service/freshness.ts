@@ -25,7 +25,7 @@ export async function reachRevision(
   } catch (cause) {
     const error = ParleyError.from(cause);
     if (error.reason !== "BEHIND") throw error;
-    throw new ParleyError("BEHIND", error.message, {
+    throw new ParleyError("BEHIND", error.text, {
       revision: replica.appliedRevision,
       retryAfterMs: error.retryAfterMs,
     });

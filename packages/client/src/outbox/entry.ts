@@ -95,6 +95,13 @@ export function awaitsDeletion({ withdrawal, failure }: OutboxItem): boolean {
   return withdrawal !== undefined && withdrawal.seq > 0 && failure === undefined;
 }
 
-export function asFailure({ reason, message, subject, limit, named }: ParleyError): OutboxFailure {
-  return { reason, message, subject, limit, named };
+export function asFailure({
+  reason,
+  message,
+  subject,
+  limit,
+  named,
+  text,
+}: ParleyError): OutboxFailure {
+  return { reason, message, subject, limit, named, ...(text.id !== "" && { text }) };
 }

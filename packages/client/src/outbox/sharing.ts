@@ -1,6 +1,6 @@
 // Clients that share an outbox store, such as browser tabs. All show the messages, and one sends.
 // Two senders at once do no harm, because a repeated message is stored once (P2).
-import { messageOf, ParleyError, Error as WireError } from "@parley/protocol";
+import { messageOf, ParleyError, textToWire, Error as WireError } from "@parley/protocol";
 import type { ClusterTracker } from "../connection/cluster-tracker.ts";
 import type { Clock, OutboxItem } from "../ports.ts";
 import { TIMING } from "../timing.ts";
@@ -43,7 +43,9 @@ export function newsOf(change: OutboxChange, { lasts }: Entry): OutboxNews {
 
 function failedChange(item: OutboxItem): OutboxChange {
   const failure = item.failure ?? { reason: "INTERNAL", message: "the message failed" };
-  return { kind: "failed", item, error: ParleyError.fromWire(messageOf(WireError, failure)) };
+  const messageReference = failure.text && textToWire(failure.text);
+  const error = ParleyError.fromWire(messageOf(WireError, { ...failure, messageReference }));
+  return { kind: "failed", item, error };
 }
 
 export interface SharingNeeds {

@@ -1,9 +1,10 @@
 // Sends messages in order. One batch is under way while the next one is filled.
 
-import { type ImportedMessage, LIMITS } from "@parley/protocol";
+import { type ImportedMessage, LIMITS, textFromWire } from "@parley/protocol";
 import type { Destination } from "./destination.ts";
 import type { Report } from "./report.ts";
 import { utf8Length } from "./text.ts";
+import { texts } from "./texts.ts";
 
 /** With the message that exceeds it, a batch still fits a frame. */
 const BYTES_MAX = LIMITS.clientFrameBytesMax * 0.75;
@@ -61,9 +62,10 @@ export class Batches {
     if (!answer) return;
     this.#report.done.added += answer.added;
     this.#report.done.changed += answer.changed;
-    for (const { index, message } of answer.problems) {
+    for (const { index, message, messageReference } of answer.problems) {
       const { roomId = 0, key } = messages[index] ?? {};
-      this.#report.skip(`messages: ${message}`, `${this.#roomNames.get(roomId)} ${key}`);
+      const why = textFromWire(message, messageReference);
+      this.#report.skip(texts.skipMessages({ why }), `${this.#roomNames.get(roomId)} ${key}`);
     }
   }
 }

@@ -4,9 +4,11 @@
 import { ImportedKind } from "@parley/protocol";
 import { keyOfTs } from "../ts.ts";
 import { type Fields, fieldsOf, isFields, textOf } from "../values.ts";
+import type { ImportError } from "./import-error.ts";
 import { type DayFile, listIn } from "./layout.ts";
 import type { Report } from "./report.ts";
 import type { Place, Rooms } from "./rooms.ts";
+import { texts } from "./texts.ts";
 
 const {
   IMPORTED_KIND_UNSPECIFIED: MESSAGE,
@@ -53,17 +55,14 @@ export async function saidIn(
   const read = async ({ room, entry }: DayFile): Promise<Said[]> => {
     const place = rooms.get(room.id);
     if (place === undefined) return [];
-    const records = await listIn(entry).catch((cause: Error) => {
-      report.skip(`days whose file is ${cause.message}`, entry.path);
+    const records = await listIn(entry).catch((cause: ImportError) => {
+      report.skip(texts.skipDays({ why: cause.text }), entry.path);
       return [];
     });
     return records.flatMap((record, at) => {
       const said = meaningOf(place, fieldsOf(record));
       if (said?.key) return said;
-      report.skip(
-        said ? "records without a time" : "notices, such as who joined",
-        `${entry.path} #${at + 1}`,
-      );
+      report.skip(said ? texts.skipUntimed : texts.skipNotices, `${entry.path} #${at + 1}`);
       return [];
     });
   };

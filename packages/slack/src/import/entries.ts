@@ -1,5 +1,8 @@
 // The files of an export. Nothing is unpacked, so no name can lead anywhere.
+
+import { ImportError } from "./import-error.ts";
 import type { Report } from "./report.ts";
+import { texts } from "./texts.ts";
 
 /** Slack's JSON shrinks to about a tenth. */
 const GROWTH_MAX = 200;
@@ -15,7 +18,7 @@ export interface Entry {
 }
 
 /** The export or a choice can't be used, and nothing was changed. The message says why. */
-export class ImportRefused extends Error {}
+export class ImportRefused extends ImportError {}
 
 export const pathInZip = (name: string): string => name.replaceAll("\\", "/").normalize("NFC");
 
@@ -28,7 +31,7 @@ export function isInflated(entries: readonly Entry[], zipBytes: number): boolean
 export function usableEntries(entries: readonly Entry[], report: Report): Entry[] {
   return entries.filter(({ path }) => {
     if (!CLIMBING.test(path)) return !LITTER.test(path);
-    report.skip("names that lead out of the export", path);
+    report.skip(texts.skipPaths, path);
     return false;
   });
 }

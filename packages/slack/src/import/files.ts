@@ -1,12 +1,14 @@
 // A message's files: from the export if it has them, or else from Slack. One that can't be had
 // leaves a note, which a later run replaces.
-import { type CardPart, CardPartKind, ParleyError } from "@parley/protocol";
+import { type CardPart, CardPartKind, ParleyError, type ServerText } from "@parley/protocol";
 import { partOf, span, urlOf } from "../draft.ts";
 import { type Fields, isTrue, listOf, parsedUrl, textOf } from "../values.ts";
 import type { Destination } from "./destination.ts";
 import type { Entry } from "./entries.ts";
+import { ImportError } from "./import-error.ts";
 import type { Report } from "./report.ts";
 import { hashOf, shortText } from "./text.ts";
+import { texts } from "./texts.ts";
 import { withoutTokens } from "./tokens.ts";
 
 /** The most that any cluster takes. */
@@ -20,13 +22,13 @@ const OWN_FAULTS = [
   "FILE_NOT_FOUND",
 ];
 
-/** Its message is safe to show. */
-export class Unavailable extends Error {}
+/** One file can't be brought, and the import goes on. */
+export class Unavailable extends ImportError {}
 
 /** What differs between the command and the page. */
 export interface FileHandling {
   /** The end of a sentence, if nothing is fetched from this address. */
-  obstacleTo(url: URL): string | undefined;
+  obstacleTo(url: URL): ServerText | undefined;
   /** `isPage`: the file itself is HTML. */
   download?(url: URL, isPage: boolean): AsyncIterable<Uint8Array>;
   /** Takes all the bytes, and then uploads them. */
@@ -96,26 +98,26 @@ export class Files {
         brought.clientFileIds.push(key);
         brought.isWaiting ||= !isHere;
       } else {
-        this.#report.skip(`files: ${problem}`, `${where} ${nameOf(file)}`.trim());
+        this.#report.skip(texts.skipFiles({ why: problem }), `${where} ${nameOf(file)}`.trim());
         brought.notes.push(...noteOf(file));
       }
     }
     return brought;
   }
 
-  #obstacleTo(file: Fields): string | undefined {
-    if (file.mode === "tombstone") return "deleted in Slack";
-    if (file.mode === "hidden_by_limit") return "hidden by the limit of Slack's plan";
-    if (isExternal(file)) return "kept by another service, so they are links";
-    if (Number(textOf(file.size)) > BYTES_MAX) return "too large";
+  #obstacleTo(file: Fields): ServerText | undefined {
+    if (file.mode === "tombstone") return texts.fileDeleted;
+    if (file.mode === "hidden_by_limit") return texts.fileHidden;
+    if (isExternal(file)) return texts.fileExternal;
+    if (Number(textOf(file.size)) > BYTES_MAX) return texts.importTooLarge;
     if (this.#inside.has(textOf(file.id))) return undefined;
     const url = addressOf(file);
-    if (url === null) return "the export has neither them nor their address";
+    if (url === null) return texts.fileMissing;
     return this.#handling.obstacleTo(url);
   }
 
   /** Resolves with the problem, if it is only this file's. */
-  async #copy(file: Fields, clientFileId: string): Promise<string | undefined> {
+  async #copy(file: Fields, clientFileId: string): Promise<ServerText | undefined> {
     this.#report.newFileBytes += Number(textOf(file.size)) || 0;
     if (this.#to.isDry) return undefined;
     try {
@@ -127,7 +129,7 @@ export class Files {
         cause instanceof Unavailable ||
         (cause instanceof ParleyError && OWN_FAULTS.includes(cause.reason))
       )
-        return cause.message;
+        return cause.text;
       throw cause;
     }
   }
@@ -143,7 +145,7 @@ export class Files {
       // Another error's words may hold the address, and with it the token.
       throw cause instanceof Unavailable
         ? cause
-        : new Unavailable(entry ? "damaged in the export" : "the download failed");
+        : new Unavailable(entry ? texts.fileDamaged : texts.fileFailed);
     }
   }
 }
@@ -159,8 +161,7 @@ async function* sized(
     if (size > (expected || BYTES_MAX)) break;
     yield chunk;
   }
-  if (size > BYTES_MAX || size !== (expected || size))
-    throw new Unavailable("not of the size that the export gives");
+  if (size > BYTES_MAX || size !== (expected || size)) throw new Unavailable(texts.fileSize);
 }
 
 function noteOf(file: Fields): CardPart[] {

@@ -2,6 +2,7 @@
 import { type ImportedFollower, LIMITS } from "@parley/protocol";
 import { chunksOf, type Destination } from "./destination.ts";
 import type { Report } from "./report.ts";
+import { texts } from "./texts.ts";
 
 /** Of those that somebody took part in. Each is in their inbox, and counts towards their limit. */
 const LATEST_MAX = 100;
@@ -26,10 +27,7 @@ export class Followers {
     if (threads.add(thread).size <= most) return;
     const [oldest = ""] = threads;
     threads.delete(oldest);
-    this.#report.skip(
-      `follows of threads before each person's latest ${most}`,
-      oldest.replace(/.* /, ""),
-    );
+    this.#report.skip(texts.skipFollows({ count: most }), oldest.replace(/.* /, ""));
   }
 
   /** `roomIds`: the rooms that have got their members. */
@@ -46,10 +44,7 @@ export class Followers {
     const requests = [...byRoom].flatMap(([roomId, all]) =>
       chunksOf(all, LIMITS.importItemsMax).map((followers) => ({ roomId, followers })),
     );
-    if (!to.isUpgraded && requests.length > 0)
-      this.#report.notes.push(
-        "Nobody follows the threads yet. Upgrade all servers, and import again.",
-      );
+    if (!to.isUpgraded && requests.length > 0) this.#report.notes.push(texts.importFollows);
     else await to.each(requests, (request) => to.write("importFollowers", request));
   }
 }

@@ -7,6 +7,7 @@ import { idsIn, type People } from "./people.ts";
 import type { Report } from "./report.ts";
 import type { Rooms } from "./rooms.ts";
 import { shortText } from "./text.ts";
+import { texts } from "./texts.ts";
 
 const OWN_FAULTS = [
   ...["USERNAME_TAKEN", "INVALID_ARGUMENT", "TOO_LARGE", "LIMIT_REACHED", "PERMISSION_DENIED"],
@@ -28,7 +29,7 @@ export async function addGroups(all: readonly Fields[], parts: Parts): Promise<v
     const known = groups.find((one) => foldName(one.name) === foldName(name));
     await addGroup(fields, known?.id ?? 0, parts).catch((cause) => {
       if (!(cause instanceof ParleyError && OWN_FAULTS.includes(cause.reason))) throw cause;
-      parts.report.skip(`user groups: ${cause.message}`, name);
+      parts.report.skip(texts.skipGroups({ why: cause.text }), name);
     });
   }
 }

@@ -7,6 +7,7 @@ import {
   type ImportedMessage,
   LIMITS,
   type Reaction,
+  type ServerText,
 } from "@parley/protocol";
 import { emojiNamed } from "../emoji.ts";
 import { keyOfTs, msOfTs } from "../ts.ts";
@@ -22,6 +23,7 @@ import type { References } from "./references.ts";
 import type { Report } from "./report.ts";
 import type { Place } from "./rooms.ts";
 import { cut, utf8Length } from "./text.ts";
+import { texts } from "./texts.ts";
 import { ownWordingOf, type Wording, wordingOf } from "./wording.ts";
 
 const {
@@ -37,7 +39,6 @@ const EMPTY = "_(empty message)_";
 const RECENT_MIN = 16_384;
 /** Messages that wait for the end, because they link to a later one (P11). */
 const WAITING_MAX = 10_000;
-const LOST_LINKS = "links to messages that are not here; they stay as they were, or become text";
 
 interface Parts {
   readonly people: People;
@@ -97,7 +98,7 @@ export class History {
     await batches.flush();
     for (const { said, sent, notes } of this.#waiting.splice(0)) {
       const { body, card } = await references.read(() => this.#wordingOf(said, notes));
-      if (references.missing > 0) report.skip(LOST_LINKS, whereIs(said));
+      if (references.missing > 0) report.skip(texts.skipLinks, whereIs(said));
       const edit = { ...sent, kind: EDIT, body, card: card ? Card.encode(card).finish() : NO_CARD };
       if (body !== sent.body && piecesOf(body).length === 1)
         await batches.add(edit, said.place.name);
@@ -136,7 +137,7 @@ export class History {
     if (copy) await batches.add(copy, place.name);
     if (lacksLink && this.#waiting.length < WAITING_MAX && moreWords.length === 0)
       this.#waiting.push({ said, sent: whole, notes: first.notes });
-    else if (lacksLink) report.skip(LOST_LINKS, whereIs(said));
+    else if (lacksLink) report.skip(texts.skipLinks, whereIs(said));
     if (record.thread_ts && said.kind === MESSAGE) this.#follow(said, whole);
     if (first.isWaiting) await batches.flush().then(() => files.release(first.clientFileIds));
     for (const [at, part] of [...moreWords, ...moreFiles].entries()) {
@@ -183,7 +184,7 @@ export class History {
       followers.add(accountId, roomId, threadKey || key);
   }
 
-  #wordingOf({ record }: Said, notes: CardPart[]): Wording & { problem?: string } {
+  #wordingOf({ record }: Said, notes: CardPart[]): Wording & { problem?: ServerText } {
     const { people, references } = this.#parts;
     try {
       const wording = isFields(record.parley)
@@ -192,9 +193,9 @@ export class History {
       if (wording.card && Card.encode(wording.card).finish().length > LIMITS.cardBytesMax)
         throw new RangeError();
       if (!wording.isCut) return wording;
-      return { ...wording, problem: "the ends of messages that are longer than Slack allows" };
+      return { ...wording, problem: texts.skipEnds };
     } catch {
-      const problem = "layouts that can't be read; the text is kept";
+      const problem = texts.skipLayouts;
       return { ...wordingOf({ text: record.text }, notes, references), problem };
     }
   }
@@ -207,7 +208,7 @@ export class History {
       const ids = idsIn(users);
       left -= ids.length;
       if (left < 0 || reactions.length === LIMITS.emojiPerMessageMax) {
-        report.skip("emoji beyond the most that a message holds", whereIs(said));
+        report.skip(texts.skipEmoji, whereIs(said));
         continue;
       }
       const accountIds: number[] = [];

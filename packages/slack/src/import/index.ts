@@ -33,6 +33,9 @@ export {
   type PlannedPerson,
   sharedAccounts,
 } from "./plan-people.ts";
+
+import { texts } from "./texts.ts";
+
 export { type PlannedRoom, ROOM_CHOICES, type RoomChoice } from "./plan-rooms.ts";
 export type { Report } from "./report.ts";
 
@@ -82,9 +85,7 @@ export class SlackImport {
     const layout = await layoutOf(usableEntries(entries, report), report);
     const [first = {}] = layout.people.values();
     if (isFields(first.parley) && textOf(first.team_id) === `T${origin}0`)
-      throw new ImportRefused(
-        "This export was made from this chat, so all of it would be doubled.",
-      );
+      throw new ImportRefused(texts.importOwn);
     Object.assign(report.counts, { people: layout.people.size, rooms: layout.rooms.size });
     return new SlackImport(chat, layout, report);
   }
@@ -99,7 +100,8 @@ export class SlackImport {
 
   /** After a failure, another run with the same choices goes on from there. */
   async run(plan: Plan, options: RunOptions): Promise<Report> {
-    if (plan.problems.length > 0) throw new ImportRefused(plan.problems[0]?.message);
+    const [problem] = plan.problems;
+    if (problem !== undefined) throw new ImportRefused(problem.text);
     const [to, report] = [new Destination(this.#chat, options.isDry), this.#opening.copy()];
     const people = new People(to, report);
     const [rooms, batches] = [new Rooms(to, people, report), new Batches(to, report)];

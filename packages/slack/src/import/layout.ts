@@ -2,7 +2,9 @@
 
 import { type Fields, isFields, textOf } from "../values.ts";
 import { type Entry, ImportRefused, textIn } from "./entries.ts";
+import { ImportError } from "./import-error.ts";
 import type { Report } from "./report.ts";
+import { texts } from "./texts.ts";
 import { MAYBE_TOKEN, tokenRemover } from "./tokens.ts";
 
 const JSON_MIB_MAX = 256;
@@ -45,15 +47,18 @@ export const isSlackId = (id: string) => /^[\w.-]{1,64}$/.test(id);
 
 /** Rejects with the end of a sentence about the file, which never quotes it. */
 export async function listIn(entry: Entry): Promise<unknown[]> {
-  if (entry.size > JSON_MIB_MAX * 2 ** 20) throw new Error(`larger than ${JSON_MIB_MAX}.0 MiB`);
-  const text = await textIn(entry).catch(() => Promise.reject(new Error("damaged or encrypted")));
+  if (entry.size > JSON_MIB_MAX * 2 ** 20)
+    throw new ImportError(texts.importLargerThan({ count: JSON_MIB_MAX }));
+  const text = await textIn(entry).catch(() =>
+    Promise.reject(new ImportError(texts.importDamaged)),
+  );
   try {
     const list: unknown = JSON.parse(text, MAYBE_TOKEN.test(text) ? tokenRemover : undefined);
     if (Array.isArray(list)) return list;
   } catch {
     // The parser's own words quote the file.
   }
-  throw new Error("not a list in JSON");
+  throw new ImportError(texts.importNoList);
 }
 
 export async function layoutOf(entries: readonly Entry[], report: Report): Promise<Layout> {
@@ -95,8 +100,7 @@ export async function layoutOf(entries: readonly Entry[], report: Report): Promi
     const [room, fileId] = [folders.get(folder), UPLOAD.exec(path)?.slice(1).join("")];
     if (fileId) layout.uploads.set(fileId, entry);
     else if (room && date) layout.days.push({ date, room, entry });
-    else
-      report.skip(date ? "days of rooms that no list names" : "files that hold no messages", path);
+    else report.skip(date ? texts.skipUnlisted : texts.skipEmpty, path);
   }
   layout.days.sort((x, y) => Number(x.date > y.date) - Number(x.date < y.date));
   return layout;
@@ -113,24 +117,20 @@ function underRoot(entries: readonly Entry[]): Map<string, Entry> {
   ]
     .sort((x, y) => x.length - y.length)
     .filter((one, at, [first = ""]) => at === 0 || !one.startsWith(first));
-  if (root === undefined)
-    throw new ImportRefused("This is no export of Slack's: it has no channels.json.");
-  if (other !== undefined)
-    throw new ImportRefused(
-      `This holds several exports, such as ${root} and ${other}. Import one at a time.`,
-    );
+  if (root === undefined) throw new ImportRefused(texts.importNone);
+  if (other !== undefined) throw new ImportRefused(texts.importSeveral({ one: root, other }));
   const inside = entries.filter(({ path }) => path.startsWith(root));
   return new Map(inside.map((entry) => [entry.path.slice(root.length), entry]));
 }
 
 /** Without one of these lists, authors or whole rooms would be wrong for good. */
 async function recordsIn(entry: Entry, report: Report): Promise<Fields[]> {
-  const all = await listIn(entry).catch((cause: Error) => {
-    throw new ImportRefused(`${entry.path} is ${cause.message}. Nothing was imported.`);
+  const all = await listIn(entry).catch((cause: ImportError) => {
+    throw new ImportRefused(texts.importBroken({ path: entry.path, why: cause.text }));
   });
   return all.filter((record, at): record is Fields => {
     const hasId = isFields(record) && isSlackId(textOf(record.id));
-    if (!hasId) report.skip("people and rooms without an id", `${entry.path} #${at + 1}`);
+    if (!hasId) report.skip(texts.skipNoId, `${entry.path} #${at + 1}`);
     return hasId;
   });
 }

@@ -1,12 +1,18 @@
 // The accounts of an export's people, and of those whom only its messages name.
 
-import { type ImportedStanding, type ImportPersonRequest, ParleyError } from "@parley/protocol";
+import {
+  type ImportedStanding,
+  type ImportPersonRequest,
+  ParleyError,
+  untranslated,
+} from "@parley/protocol";
 import { type Fields, fieldsOf, isTrue, textOf } from "../values.ts";
 import type { Destination } from "./destination.ts";
 import { isSlackId } from "./layout.ts";
 import { isGuest, type PlannedPerson, personKey } from "./plan-people.ts";
 import type { Report } from "./report.ts";
 import { hashOf, shortText } from "./text.ts";
+import { texts } from "./texts.ts";
 
 const SLACKBOT = "USLACKBOT";
 const UNFIT_NAME = ["USERNAME_TAKEN", "INVALID_ARGUMENT", "TOO_LARGE"];
@@ -62,10 +68,12 @@ export class People {
       });
       const [there, here] = [standing, person.standing ?? standing].map(wordsFor);
       if (there !== here)
-        this.#report.notes.push(`${person.username} is ${there} in the export, but ${here} here.`);
+        this.#report.notes.push(
+          untranslated(`${person.username} is ${there} in the export, but ${here} here.`),
+        );
       if (bot && profile.bot_id) this.#byId.set(textOf(profile.bot_id), person);
       if (isTrue(profile.is_custom_image) || profile.image_original)
-        this.#report.skip("profile pictures", shortText(fields.name));
+        this.#report.skip(texts.skipPictures, shortText(fields.name));
       this.listsFollows ||= Array.isArray(own.follows);
       this.moved.set(own.id, person.accountId);
     };

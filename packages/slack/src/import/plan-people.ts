@@ -1,10 +1,11 @@
 // Who is who. An existing account gets a person's private history, and so does whoever has their
 // address at the provider. So the owner confirms both, and a doubtful row changes nothing.
-import type { ImportMatch } from "@parley/protocol";
+import { type ImportMatch, type ServerText, untranslated } from "@parley/protocol";
 import { foldName } from "@parley/protocol/text";
 import { type Fields, fieldsOf, isTrue } from "../values.ts";
 import type { Destination } from "./destination.ts";
 import { shortText } from "./text.ts";
+import { texts } from "./texts.ts";
 
 /** What the owner says of one person. */
 export interface MapRow {
@@ -18,7 +19,7 @@ export interface MapRow {
 export interface MapProblem {
   readonly line: number;
   readonly slackId: string;
-  readonly message: string;
+  readonly text: ServerText;
 }
 
 export interface PlannedPerson {
@@ -110,14 +111,15 @@ export async function mappedPeople(
   to: Destination,
 ): Promise<{ people: PlannedPerson[]; problems: MapProblem[] }> {
   const problems: MapProblem[] = [];
-  const refuse = ({ line, slackId }: MapRow, message: string) =>
-    problems.push({ line, slackId, message });
+  const refuse = ({ line, slackId }: MapRow, text: ServerText) =>
+    problems.push({ line, slackId, text });
   const ids = new Set(proposed.map(({ id }) => id));
   const byId = new Map<string, MapRow>();
   for (const row of rows) {
     const first = byId.get(row.slackId);
-    if (!ids.has(row.slackId)) refuse(row, `The export has nobody with the id "${row.slackId}".`);
-    else if (first) refuse(row, `Line ${first.line} has the id ${row.slackId} too.`);
+    if (!ids.has(row.slackId))
+      refuse(row, untranslated(`The export has nobody with the id "${row.slackId}".`));
+    else if (first) refuse(row, untranslated(`Line ${first.line} has the id ${row.slackId} too.`));
     else byId.set(row.slackId, row);
   }
   const rowOf = ({ id }: PlannedPerson) =>
@@ -152,38 +154,37 @@ function followed(one: PlannedPerson, row: MapRow, { named, addressed }: Found):
   return { ...one, why, accountId: named.id, account, username: named.name, email };
 }
 
-function problemOf(person: PlannedPerson, row: MapRow, found: Found): string | undefined {
+function problemOf(person: PlannedPerson, row: MapRow, found: Found): ServerText | undefined {
   const { why, username, slackName } = person;
   const [name, address] = [found.named.names, found.addressed.names];
-  if (row.email !== "" && address?.email === "") return `"${row.email}" is not an email address.`;
+  if (row.email !== "" && address?.email === "") return texts.importEmail({ email: row.email });
   if (why === "imported") {
     // The account may have got a number.
     const [wanted, has] = [foldName(row.account), foldName(username)];
     const isSame = has.startsWith(wanted) && /^\d*$/.test(has.slice(wanted.length));
     if (row.account === "" || isSame || !/^\S+$/.test(username)) return undefined;
-    return `An earlier import has given ${slackName}'s history to ${username}. Name that account, or reassign its history first.`;
+    return texts.importEarlier({ person: slackName, name: username });
   }
   if (why !== "new") return undefined;
   const holder = address?.emailHolder;
   if (row.account !== "" && name && !name.nameFits) {
     const advice = holder
-      ? `Did you mean ${holder}?`
-      : `Name an account, or a new one such as ${username}.`;
-    return `"${row.account}" is not a username. ${advice}`;
+      ? texts.importDidYouMean({ name: holder })
+      : texts.importName({ name: username });
+    return texts.importNoName({ name: row.account, why: advice });
   }
   if (row.account !== "" && foldName(username) !== foldName(row.account))
-    return `A bot or a group has the name ${row.account}.`;
-  if (holder)
-    return `The account ${holder} has the address ${row.email}. Name that account, or remove the address.`;
+    return texts.importBotName({ name: row.account });
+  if (holder) return texts.importAddress({ name: holder, email: row.email });
   return undefined;
 }
 
 /** Two people may share an existing account, but not a new name or address. */
-function clashOf(person: PlannedPerson, holders: Map<string, string>): string | undefined {
+function clashOf(person: PlannedPerson, holders: Map<string, string>): ServerText | undefined {
   if (person.why !== "new") return undefined;
   for (const wanted of [foldName(person.account), person.email].filter(Boolean)) {
     const holder = holders.get(wanted);
-    if (holder !== undefined) return `${wanted} is given to ${holder} too.`;
+    if (holder !== undefined) return texts.importTwice({ name: wanted, person: holder });
     holders.set(wanted, person.slackName);
   }
   return undefined;

@@ -7,6 +7,7 @@ import { ImportRefused } from "./entries.ts";
 import type { SlackRoom } from "./layout.ts";
 import { idsIn } from "./people.ts";
 import { shortText } from "./text.ts";
+import { texts } from "./texts.ts";
 
 const {
   ROOM_VISIBILITY_PUBLIC: PUBLIC,
@@ -64,7 +65,7 @@ export async function plannedRooms(
   const unknown = [...choices.keys()].find(
     (one) => !publicNames.some((it) => foldName(it) === one),
   );
-  if (unknown !== undefined) throw new ImportRefused(`The export has no public room #${unknown}.`);
+  if (unknown !== undefined) throw new ImportRefused(texts.importNoRoom({ room: unknown }));
   const matches = await to.find(
     rooms.map(({ key }, at) => ({ key, roomName: publicNames[at] ?? "" })),
   );
@@ -86,14 +87,12 @@ function fateOf(
   choice: RoomChoice | undefined,
   isUpgraded: boolean,
 ): Pick<PlannedRoom, "why" | "taken"> {
-  if (choice !== undefined && !isUpgraded)
-    throw new ImportRefused("Choosing for a taken name needs all servers to be upgraded.");
+  if (choice !== undefined && !isUpgraded) throw new ImportRefused(texts.importUpgrade);
   // Servers of 0.3.0 fill only an empty room.
   if (namesake === undefined || (id > 0 && !isUpgraded))
     return { why: id > 0 ? "rename-imported" : "new" };
   const { roomId, messages, hasGuests, imported } = namesake;
-  if (choice === "merge" && hasGuests)
-    throw new ImportRefused(`#${name} has guests here, who would see the imported history.`);
+  if (choice === "merge" && hasGuests) throw new ImportRefused(texts.importGuests({ room: name }));
   const isFree = !hasGuests && !imported;
   const isUnused = isFree && messages <= (name === "general" ? GREETINGS_MAX : 0);
   // The servers fill an empty room, and give no number in its place.

@@ -1,11 +1,13 @@
 // What an import has found, and what it has left out.
+
+import type { ServerText } from "@parley/protocol";
 import { withoutTokens } from "./tokens.ts";
 
 const EXAMPLES_MAX = 20;
 const EXAMPLE_LENGTH_MAX = 200;
 
 interface Skipped {
-  readonly why: string;
+  readonly why: ServerText;
   count: number;
   readonly examples: string[];
 }
@@ -17,12 +19,12 @@ export class Report {
   readonly done = { added: 0, changed: 0 };
   /** Of the files that no earlier run has brought, as the export gives them. */
   newFileBytes = 0;
-  readonly notes: string[] = [];
+  readonly notes: ServerText[] = [];
   readonly #skipped = new Map<string, Skipped>();
 
-  skip(why: string, where: string): void {
-    const kind = this.#skipped.get(why) ?? { why, count: 0, examples: [] };
-    this.#skipped.set(why, kind);
+  skip(why: ServerText, where: string): void {
+    const kind = this.#skipped.get(why.english) ?? { why, count: 0, examples: [] };
+    this.#skipped.set(why.english, kind);
     kind.count += 1;
     if (kind.count <= EXAMPLES_MAX)
       kind.examples.push(withoutTokens(where).slice(0, EXAMPLE_LENGTH_MAX));

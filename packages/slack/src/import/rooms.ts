@@ -17,6 +17,7 @@ import { idsIn, type People } from "./people.ts";
 import type { PlannedRoom } from "./plan-rooms.ts";
 import type { Report } from "./report.ts";
 import { cut, shortText, utf8Length } from "./text.ts";
+import { texts } from "./texts.ts";
 
 const {
   ROOM_VISIBILITY_PUBLIC: PUBLIC,
@@ -31,8 +32,6 @@ const OWN_FAULTS = [
   "ACCOUNT_NOT_FOUND",
   "LIMIT_REACHED",
 ];
-const FORMER_MEMBERS =
-  "private rooms whose news would reach people who have left; remove them, or use --keep-members";
 
 /** See References. */
 interface Reading extends Names {
@@ -111,7 +110,7 @@ export class Rooms {
     return this.#to.each(all, (room) =>
       step(room).catch((cause) => {
         if (!(cause instanceof ParleyError && OWN_FAULTS.includes(cause.reason))) throw cause;
-        this.#report.skip(`rooms: ${cause.message}`, room.source.name);
+        this.#report.skip(texts.skipRooms({ why: cause.text }), room.source.name);
       }),
     );
   }
@@ -123,7 +122,7 @@ export class Rooms {
       const old = cut(name, LIMITS.roomNameBytesMax - end.length) + end;
       try {
         await this.#to.write("updateRoom", { roomId, name: old });
-        this.#report.notes.push(`The #${name} that was here gets the name #${old}.`);
+        this.#report.notes.push(texts.importRenamed({ room: name, other: old }));
         return;
       } catch (cause) {
         if (ParleyError.from(cause).reason !== "ROOM_NAME_TAKEN") throw cause;
@@ -136,8 +135,7 @@ export class Rooms {
     const { fields } = source;
     const own = fieldsOf(fields.parley);
     if (why === "rename-existing" && taken) await this.#renameExisting(taken.roomId, name);
-    if (utf8Length(topic) > LIMITS.topicBytesMax)
-      this.#report.skip("the ends of long topics", name);
+    if (utf8Length(topic) > LIMITS.topicBytesMax) this.#report.skip(texts.skipTopics, name);
     const accountIds: number[] = [];
     for (const id of visibility === DIRECT ? idsIn(fields.members) : [])
       accountIds.push((await this.#people.addUnlisted(id)).accountId);
@@ -153,14 +151,14 @@ export class Rooms {
     const isPublic = visibility === PUBLIC;
     const [found] = await this.#to.find([{ key }]);
     if (why === "rename-imported" && !found?.byKey)
-      this.#report.notes.push(`The name #${name} is taken, so that room gets a number.`);
+      this.#report.notes.push(texts.importNumbered({ room: name }));
     else if (isPublic && found?.byKey && found.name !== name)
-      this.#report.notes.push(`#${name} is #${found.name} here.`);
+      this.#report.notes.push(texts.importOtherName({ room: name, other: found.name }));
     const former =
       visibility === PRIVATE && !keepMembers ? this.#unlisted(source, found?.members) : [];
     if (former.length > 0) {
-      this.#report.notes.push(`In #${name} here, but not in the export: ${former.join(", ")}.`);
-      return this.#report.skip(FORMER_MEMBERS, name);
+      this.#report.notes.push(texts.importMembers({ room: name, names: former.join(", ") }));
+      return this.#report.skip(texts.skipPrivate, name);
     }
     const pins = new Set(listOf(fields.pins).map(({ id }) => keyOfTs(id)));
     this.#byId.set(source.id, {

@@ -5,7 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ParleyClient } from "@parley/client";
 import { uploadStream } from "@parley/client/files";
-import { download, FOREIGN_HOST, isFileHost } from "@parley/slack/download";
+import { untranslated } from "@parley/protocol";
+import { download, isFileHost, texts } from "@parley/slack/download";
 import type { FileHandling } from "@parley/slack/import";
 
 export interface FileFlags {
@@ -16,8 +17,8 @@ export interface FileFlags {
 export function fileHandling(client: ParleyClient, { files, fileHost }: FileFlags): FileHandling {
   return {
     obstacleTo(url) {
-      if (!files) return "not fetched, because of --no-files";
-      return isFileHost(url, fileHost) ? undefined : FOREIGN_HOST;
+      if (!files) return untranslated("not fetched, because of --no-files");
+      return isFileHost(url, fileHost) ? undefined : texts.fileHost;
     },
     download: (url, isPage) => download(url, fileHost, isPage),
     async upload(file, bytes) {

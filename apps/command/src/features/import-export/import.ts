@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { reasonOf } from "@parley/platform/errors";
 import { UsageError } from "@parley/platform/usage-error";
-import { ParleyError } from "@parley/protocol";
+import { ParleyError, untranslated } from "@parley/protocol";
 import {
   ImportRefused,
   isGuest,
@@ -20,7 +20,7 @@ import { printLines } from "../../text/lines.ts";
 import { openArchive } from "./archive.ts";
 import { type FileFlags, fileHandling } from "./file-handling.ts";
 import { Progress } from "./progress.ts";
-import { planJson, planLines, reportLines } from "./report.ts";
+import { planJson, planLines, reportJson, reportLines } from "./report.ts";
 
 const OWN_QUOTA =
   "all files pass through your own space, which is full. Raise it with `parley team file-quota --per-account`";
@@ -55,13 +55,12 @@ export async function importSlack(flags: Flags, { client, call, print }: Connect
       .run(plan, options)
       .catch(stopped)
       .finally(() => progress.end());
-    report.notes.unshift(...notes);
+    report.notes.unshift(...notes.map(untranslated));
     if (isDry && report.newFileBytes > 0)
-      report.notes.push(`The files to bring have ${size(report.newFileBytes)}.`);
-    const { skipped, done, counts } = report;
+      report.notes.push(untranslated(`The files to bring have ${size(report.newFileBytes)}.`));
     const planned = isDry && { plan: planJson(plan) };
     print(
-      { dryRun: isDry, ...planned, notes: report.notes, skipped, ...done, ...counts },
+      { dryRun: isDry, ...planned, ...reportJson(report) },
       isDry && planLines(plan),
       reportLines(report, isDry),
     );
@@ -81,7 +80,7 @@ async function planOf(importer: SlackImport, flags: Flags, notes: string[]): Pro
   const plan = await importer.plan({ map: file?.rows, rooms }).catch(refused);
   const problems = [...(file?.problems ?? []), ...plan.problems].sort((x, y) => x.line - y.line);
   if (problems.length > 0) {
-    const lines = problems.map(({ line, message }) => `Line ${line}: ${message}`);
+    const lines = problems.map(({ line, text }) => `Line ${line}: ${text.english}`);
     printLines(lines.map(printable), process.stderr);
     throw new UsageError(`Nothing was imported. Correct ${path}, and run this again.`);
   }

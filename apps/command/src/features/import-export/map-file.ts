@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { reasonOf } from "@parley/platform/errors";
 import { UsageError } from "@parley/platform/usage-error";
+import { untranslated } from "@parley/protocol";
 import type { MapProblem, MapRow, PlannedPerson } from "@parley/slack/import";
 import { isWesternName } from "../identity/csv-import/encoding.ts";
 import { HEADINGS, wordOf } from "../identity/csv-import/headings.ts";
@@ -46,12 +47,13 @@ export function mapIn(
     throw new Error(
       `a quotation mark near line ${(sheet.rows.at(-1)?.lastLine ?? 0) + 1} is never closed`,
     );
-  const [rows, problems]: [MapRow[], MapProblem[]] = [[], []];
+  const rows: MapRow[] = [];
+  const problems: MapProblem[] = [];
   for (const row of sheet.rows.filter(({ line }) => line > header.line)) {
     const [slackId = "", account = "", email = ""] = columns.map((at) => row.cells[at] ?? "");
     checkEncoding(row, [account, email], isWesternName);
     const message = shapeProblemOf(row, header);
-    if (message) problems.push({ line: row.line, slackId, message });
+    if (message) problems.push({ line: row.line, slackId, text: untranslated(message) });
     // People write a username with its sign.
     else
       rows.push({

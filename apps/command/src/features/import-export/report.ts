@@ -51,13 +51,22 @@ export function planLines({ people, rooms }: Plan): string[] {
   ].map(printable);
 }
 
+export function reportJson({ notes, skipped, counts, done }: Report): object {
+  return {
+    notes: notes.map((note) => note.english),
+    skipped: skipped.map((kind) => ({ ...kind, why: kind.why.english })),
+    ...done,
+    ...counts,
+  };
+}
+
 export function reportLines({ notes, skipped, counts, done }: Report, isDry: boolean): string[] {
   const left = skipped.flatMap(({ why, count, examples }) => [
-    `${String(count).padStart(7)}  ${why}`,
+    `${String(count).padStart(7)}  ${why.english}`,
     `         ${examples.slice(0, EXAMPLES_SHOWN).join(", ")}${count > EXAMPLES_SHOWN ? ", …" : ""}`,
   ]);
   return [
-    ...notes,
+    ...notes.map((note) => note.english),
     ...(left.length > 0 ? ["Skipped:", ...left] : []),
     `The export has ${countsLine(counts)}.`,
     isDry ? "Nothing was changed." : `Messages added: ${done.added}. Updated: ${done.changed}.`,

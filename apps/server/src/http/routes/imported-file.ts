@@ -1,6 +1,12 @@
 // Hands the page a file that a Slack export names. Slack's hosts don't answer other sites' pages.
 import { once } from "node:events";
-import { FindImportedRequest, messageOf, ParleyError } from "@parley/protocol";
+import {
+  FindImportedRequest,
+  messageOf,
+  ParleyError,
+  type ServerText,
+  textToWire,
+} from "@parley/protocol";
 import { fieldsOf, isTrue, parsedUrl, textOf } from "@parley/slack/values";
 import { systemClock } from "../../system/clock.ts";
 import { type Exchange, HttpError } from "../exchange.ts";
@@ -36,24 +42,26 @@ export const importedFile: Route<Parts> = {
     if (parts.origins.has(origin)) response.setHeader("access-control-allow-origin", origin);
     const { token, url, is_html } = fieldsOf(parsed(await exchange.body()));
     await checkOwner(exchange, parts, textOf(token));
-    if (parts.isTrial()) throw new HttpError(UNAVAILABLE, "a trial restore fetches nothing");
-    const { download, FOREIGN_HOST, isFileHost, Unavailable } = await import(
-      "@parley/slack/download"
-    );
-    const [address, host] = [parsedUrl(textOf(url)), parts.importFileHost];
+    const { download, isFileHost, texts, Unavailable } = await import("@parley/slack/download");
+    if (parts.isTrial()) return answerUnavailable(exchange, texts.fileTrial);
+    const address = parsedUrl(textOf(url));
+    const host = parts.importFileHost;
     if (address === null || !isFileHost(address, host)) {
-      throw new HttpError(UNAVAILABLE, FOREIGN_HOST);
+      return answerUnavailable(exchange, texts.fileHost);
     }
     try {
       await relay(exchange, download(address, host, isTrue(is_html)));
     } catch (cause) {
       if (response.headersSent) return void response.destroy();
       // Another error's words may hold the address, and with it Slack's token.
-      const why = cause instanceof Unavailable ? cause.message : "the download failed";
-      throw new HttpError(UNAVAILABLE, why);
+      answerUnavailable(exchange, cause instanceof Unavailable ? cause.text : texts.fileFailed);
     }
   },
 };
+
+function answerUnavailable(exchange: Exchange, why: ServerText): void {
+  exchange.json(UNAVAILABLE, { error: why.english, error_reference: textToWire(why) });
+}
 
 function parsed(body: Buffer): unknown {
   try {

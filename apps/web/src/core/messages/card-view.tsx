@@ -14,7 +14,7 @@ import {
 } from "@parley/client/browser";
 import { createElement, Fragment, type ReactNode, useState } from "react";
 import { formatList } from "../../text/locale.ts";
-import { inPageLanguage } from "../../text/server-words.ts";
+import { storedInPageLanguage } from "../../text/server-words.ts";
 import { useAccount, useChat } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
 import { withCustomEmoji } from "../../ui/emoji/shown-emoji.tsx";
@@ -79,9 +79,11 @@ function partOf({ kind, spans, rows, buttons }: CardPart, place: Choosing): Reac
   switch (kind) {
     case CardPartKind.CARD_PART_KIND_HEADING:
       return <p className="heading">{words}</p>;
-    case CardPartKind.CARD_PART_KIND_NOTE:
+    case CardPartKind.CARD_PART_KIND_NOTE: {
       // Some notes are Parley's own, such as that a message was cut.
-      return <p className="note">{inPageLanguage(text) === text ? words : inPageLanguage(text)}</p>;
+      const translation = storedInPageLanguage(text);
+      return <p className="note">{translation === text ? words : translation}</p>;
+    }
     case CardPartKind.CARD_PART_KIND_DIVIDER:
       return <hr />;
     case CardPartKind.CARD_PART_KIND_FIELDS:

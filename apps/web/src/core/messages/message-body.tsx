@@ -1,7 +1,7 @@
 import { isRoomCopy, type Message } from "@parley/client/browser";
 import { NOTICE_PREFIX } from "@parley/protocol/text";
 import { useCallback, useState } from "react";
-import { inPageLanguage } from "../../text/server-words.ts";
+import { storedInPageLanguage } from "../../text/server-words.ts";
 import { useAuthor, useBlocked } from "../../ui/chat-context.ts";
 import { fullTime } from "../../ui/format.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
@@ -21,7 +21,7 @@ const Card = lazyPart(async () => (await import("./card-view.tsx")).CardView);
 export function MessageBody({ message, isBlocked }: { message: Message; isBlocked: boolean }) {
   const { card, deleted, clientMessageId } = message;
   const isNotice = clientMessageId.startsWith(NOTICE_PREFIX);
-  const body = isNotice ? inPageLanguage(message.body) : message.body;
+  const body = isNotice ? storedInPageLanguage(message.body) : message.body;
   const [isShown, setIsShown] = useState(false);
   const isHidden = isBlocked && !isShown;
   const newProse = useCallback(() => referencesIn(message), [message]);

@@ -2,7 +2,8 @@
 
 import { lineOf } from "@parley/protocol/text";
 import { inTurn, isSafari, STOPPED_TAG } from "./notified.ts";
-import { english, type Wording } from "./worker-texts.ts";
+import { type PushedWords, translatePushedWords } from "./pushed-words.ts";
+import type { Wording } from "./worker-texts.ts";
 
 declare const self: ServiceWorkerGlobalScope;
 
@@ -10,14 +11,12 @@ declare const self: ServiceWorkerGlobalScope;
  * What servers push. `room` is empty in a conversation, and `text` if the user hides it. A notice
  * of why pushes stop comes from room 0, with its title as the author.
  */
-interface Pushed {
+interface Pushed extends PushedWords {
   readonly roomId: number;
   readonly seq: number;
   readonly threadRootSeq: number;
-  readonly author: string;
   readonly room: string;
   readonly isGroup: boolean;
-  readonly text: string;
   /** A notice during "do not disturb" or quiet hours. */
   readonly isQuiet?: boolean;
   /** Of what is no message. */
@@ -42,14 +41,7 @@ export async function onPush({ data }: PushEvent, texts: Wording): Promise<void>
 /** What is no message has the servers' own words. */
 function translated(pushed: Pushed, texts: Wording): Pushed {
   if (pushed.roomId !== 0 && pushed.seq !== 0) return pushed;
-  const keys = Object.keys(english) as (keyof Wording)[];
-  const [author = pushed.author, text = pushed.text] = [pushed.author, pushed.text].map((words) =>
-    keys
-      .filter((key) => english[key] === words)
-      .map((key) => texts[key])
-      .at(0),
-  );
-  return { ...pushed, author, text };
+  return { ...pushed, ...translatePushedWords(pushed, texts) };
 }
 
 /** The browser has dropped the subscription. Only a page has the token to register another. */

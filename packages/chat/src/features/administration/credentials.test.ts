@@ -300,6 +300,7 @@ test("P14: a conflict stops, goes to the owner once, and ends when it is settled
       account: { username: "kim" },
       source: Source.provider,
       problem: expect.stringContaining("deactivated"),
+      problemReference: { id: "deactivatedEmail", values: [{ name: "name", text: "kim" }] },
     },
   ]);
   expect((await boss.call("listAudit", { text: "account.conflict" }))?.entries).toHaveLength(2);
@@ -431,7 +432,13 @@ test("after the upgrade, a leaver's bot goes on and is listed, and a colleague's
   expect(it.isGone(accountId)).toBe(true);
   await boss.call("setAccountActive", { username: "tom", active: false });
   expect(await boss.call("reviewAccess", {})).toMatchObject({
-    paused: [{ account: { username: "toms" }, issuer: { username: "tom" } }],
+    paused: [
+      {
+        account: { username: "toms" },
+        issuer: { username: "tom" },
+        pausedReference: { id: "pausedLeft" },
+      },
+    ],
     unknownIssuer: [{ account: { username: "robot" }, paused: "" }],
   });
 });

@@ -1,5 +1,11 @@
 // Shows admins all credentials in one form, and ends those that an account's change takes away.
-import type { AccountSource, Credential, CredentialKind, CredentialProof } from "@parley/protocol";
+import {
+  type AccountSource,
+  type Credential,
+  type CredentialKind,
+  type CredentialProof,
+  textToWire,
+} from "@parley/protocol";
 import { noAccount } from "../../checks.ts";
 import { erasedWithAccount, type Feature } from "../../feature.ts";
 import { read } from "../../operation.ts";
@@ -101,14 +107,19 @@ function issuedBy(rows: Rows, { id: issuerId }: AccountRow): Labelled[] {
 
 function credentialView(rows: Rows, credential: Labelled): Credential {
   const { id, issuedAtMs, label } = credential;
-  const [account, issuer] = [rows.account(credential.accountId), rows.account(credential.issuerId)];
+  const account = rows.account(credential.accountId);
+  const issuer = rows.account(credential.issuerId);
+  const objection = account && objectionTo(rows, credential);
   return {
-    ...{ id, issuedAtMs, label },
+    id,
+    issuedAtMs,
+    label,
     kind: credential.kind as CredentialKind,
     proof: credential.proof as CredentialProof,
     account: account && accountView(account),
     issuer: issuer && accountView(issuer),
-    paused: (account && objectionTo(rows, credential)) ?? "",
+    paused: objection?.english ?? "",
+    pausedReference: objection && textToWire(objection),
   };
 }
 

@@ -30,6 +30,7 @@ import {
   type RetentionRow,
   retentionOf,
 } from "../shared/retention-store.ts";
+import { texts } from "./texts.ts";
 
 /** Also deleted ones, whose messages are still stored. */
 const ROOMS_AFTER = ROOMS.where("id > ? ORDER BY id LIMIT ?");
@@ -53,7 +54,7 @@ type Change = Pick<SetRetentionRequest, "roomId" | "keepMs" | "hold">;
 
 function checkChange({ roomId, keepMs = 0, hold }: Change): void {
   const isInRange = keepMs >= LIMITS.keepMsMin && isWhole(keepMs, LIMITS.keepMsMax);
-  ensure(keepMs === 0 || isInRange, "Messages can be kept for 5 seconds to 100 years.");
+  ensure(keepMs === 0 || isInRange, texts.retentionRange);
   ensure(isWhole(roomId) && (roomId > 0 || !hold), "Name the room to hold.");
 }
 

@@ -14,6 +14,7 @@ import { checkBytes, mediaTypeOf } from "../files/index.ts";
 import { CACHED_BOTS, checkLanguage, shortenWeakSignIns } from "../identity/index.ts";
 import { changed } from "../shared/audit-log.ts";
 import { CACHED_TEAM, cachedTeam, storedTeam, TEAM, teamOf } from "../shared/team-store.ts";
+import { texts } from "./texts.ts";
 
 const LOGO = new Table("logo", { tag: 102, columns: { id: onlyRow, data: blob } });
 
@@ -26,7 +27,7 @@ const updateTeam = write("updateTeam", {
   costUs: 10_000,
   prepare({ logo, ...rest }, node) {
     const hasWayIn = !rest.passwordsOff || node.provider !== undefined;
-    ensure(hasWayIn, "Set up single sign-on before you turn passwords off.");
+    ensure(hasWayIn, texts.signOnFirst);
     // Throws unless it is a small picture.
     if (logo) mediaTypeOf(logo);
     return { ...rest, logo: logo && withoutMetadata(logo) };
@@ -45,14 +46,14 @@ const updateTeam = write("updateTeam", {
     checkLine(MEETING, meetingUrl, 0);
     ensure(
       /^(https?:\/\/[^ <>]+)?$/.test(meetingUrl),
-      "A meeting address looks like https://meet.jit.si/{id}.",
+      texts.meetingAddress({ example: "https://meet.jit.si/{id}" }),
     );
     ensure(
       FACTOR_RULES[factorRule] !== undefined,
       "A second factor is for nobody, admins or everybody.",
     );
     const days = auditDays ?? min;
-    ensure(days >= min && days <= max, `The audit log is kept for ${min} to ${max} days.`);
+    ensure(days >= min && days <= max, texts.auditDays({ min, count: max }));
   },
   // Without a language, it is the key that servers of 0.3.0 make.
   retryKey: ({ language, ...fields }) => [

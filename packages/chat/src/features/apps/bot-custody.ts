@@ -1,6 +1,13 @@
 // A bot's credentials work while their issuer has access (P13). Tokens are checked without a query,
 // so each change of an issuer's standing pauses or resumes them at once.
-import { encode, messageOf, ParleyError, RoomRemovalReason, SendCommand } from "@parley/protocol";
+import {
+  encode,
+  messageOf,
+  ParleyError,
+  RoomRemovalReason,
+  SendCommand,
+  type ServerText,
+} from "@parley/protocol";
 import { NOTICE_PREFIX } from "@parley/protocol/text";
 import { checkId, checkRank, denied, ensure, isId } from "../../checks.ts";
 import type { Feature } from "../../feature.ts";
@@ -37,17 +44,11 @@ import { changeLater, LATER, type LaterRow } from "../messages/index.ts";
 import { exitRoom } from "../rooms/index.ts";
 import { credentialKindOf, stopIfUnreachable } from "./bot-tokens.ts";
 import { checkBotCount } from "./bots.ts";
+import { texts } from "./texts.ts";
 
 const ALL = BOTS.where("account_id > 0 ORDER BY account_id");
 const MADE_BY = BOTS.where("maker_id = ? LIMIT 1");
 const KICKED = RoomRemovalReason.ROOM_REMOVAL_REASON_KICKED;
-
-const NOTICES = {
-  webhook:
-    "This webhook has stopped, because the person who set it up has lost access. An admin can keep or replace it.",
-  bot: "This bot has stopped, because the person who set it up has lost access. An admin can adopt it.",
-  adopted: (maker: string) => `This bot now belongs to \`${maker}\`, who can read what it reads.`,
-};
 
 /** Holds a credential of a bot against the rule, and has the access caches follow. */
 function review(context: ApplyContext, credential: CredentialRow): void {
@@ -63,7 +64,8 @@ function review(context: ApplyContext, credential: CredentialRow): void {
   const isOnlyWebhook =
     credential.kind === Kind.webhook &&
     !db.all(CREDENTIALS_OF, bot.accountId).some((one) => one.paused && one.kind === Kind.token);
-  if (hasStopped) tellRooms(context, credential, isOnlyWebhook ? NOTICES.webhook : NOTICES.bot);
+  if (hasStopped)
+    tellRooms(context, credential, isOnlyWebhook ? texts.webhookStopped : texts.botStopped);
 }
 
 /** A new key ends the URLs that the app was given to answer commands and clicks. */
@@ -84,7 +86,7 @@ function reviewIssuedBy(context: ApplyContext, issuerId: number): void {
 function tellRooms(
   context: ApplyContext,
   { accountId, kind, ...webhook }: CredentialRow,
-  body: string,
+  { english: body }: ServerText,
 ): void {
   const { state, revision, dateMs: dueAtMs } = context;
   if (state.account(accountId)?.deactivated) return;
@@ -140,8 +142,7 @@ const adoptBot = write("adoptBot", {
     if (maker && !maker.deactivated && !maker.guest)
       checkRank(admin, "owner", "adopt a bot whose maker is still here");
     if (!admin.owner && readsMore(context.state, account, admin, context.revision)) {
-      const message = "This bot reads rooms that you can't. Only the instance owner can adopt it.";
-      throw denied(message, "instance");
+      throw denied(texts.botAdopt, "instance");
     }
     checkBotCount(context, admin);
     const isOthers = (kind: number, id = 0) => {
@@ -156,7 +157,11 @@ const adoptBot = write("adoptBot", {
     const url = isOthers(Kind.requestUrl) && { requestUrl: "", signingSecret: "", otherUrls: null };
     saveBot(context, { ...resealed(bot), ...url, makerId: admin.id });
     stopIfUnreachable(context, botId);
-    tellRooms(context, { ...CREDENTIALS.blank, accountId: botId }, NOTICES.adopted(admin.username));
+    tellRooms(
+      context,
+      { ...CREDENTIALS.blank, accountId: botId },
+      texts.botAdopted({ name: `\`${admin.username}\`` }),
+    );
   },
 });
 

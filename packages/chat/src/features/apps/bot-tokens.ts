@@ -39,6 +39,7 @@ import {
   onWordOf,
 } from "../identity/index.ts";
 import { stopListening } from "./app-events.ts";
+import { texts } from "./texts.ts";
 
 const {
   BOT_TOKEN_KIND_API: API,
@@ -81,11 +82,11 @@ const createBotToken = write("createBotToken", {
     checkMayReadAs(admin, bot);
     if (account.deactivated) throw accountDeactivated(account);
     if (command.kind === WEBHOOK && state.member(command.roomId, account.id) === undefined) {
-      throw new ParleyError("ROOM_NOT_FOUND", `Add ${account.username} to the room first.`);
+      throw new ParleyError("ROOM_NOT_FOUND", texts.botRoom({ name: account.username }));
     }
     const { botTokensMax: limit } = LIMITS;
     if (state.signInsOf(account.id).length >= limit) {
-      throw limitReached(`A bot can have ${limit} tokens. Revoke one first.`, "bots", limit);
+      throw limitReached(texts.botTokens({ count: limit }), "bots", limit);
     }
     checkUnused(context, command);
     return { token: tokenView(addToken(context, admin, command)) };

@@ -69,6 +69,7 @@ import {
   storedManifest,
   verificationTokenOf,
 } from "./manifests.ts";
+import { texts } from "./texts.ts";
 
 const { BOT_TOKEN_KIND_WEBHOOK: WEBHOOK } = BotTokenKind;
 const SEAL_KEY_BYTES = 32;
@@ -134,7 +135,7 @@ const createWebhook = write("createWebhook", {
     checkRank(admin, "member", "add webhooks");
     const { webhooksPerRoomMax: limit } = LIMITS;
     if (context.db.all(OF_ROOM, roomId).length >= limit) {
-      throw limitReached(`A room can have ${limit} webhooks. Delete one first.`, "bots", limit);
+      throw limitReached(texts.manyWebhooks({ count: limit }), "bots", limit);
     }
     checkRoomLimits(context, 0, room);
     checkUnused(context, command);
@@ -156,7 +157,7 @@ function stemOf(name: string): string {
 export function checkBotCount(context: ApplyContext, maker: AccountRow): void {
   const { botsPerAccountMax: limit } = LIMITS;
   if (context.db.number(MADE_BY, maker.id) >= limit) {
-    throw limitReached(`You can make ${limit} bots and webhooks. Delete one first.`, "bots", limit);
+    throw limitReached(texts.manyBots({ count: limit }), "bots", limit);
   }
 }
 
@@ -251,13 +252,13 @@ function cleanCommand({ name, about }: BotCommand): BotCommand {
 
 function checkCommands(commands: readonly BotCommand[]): void {
   const { botCommandsMax: limit } = LIMITS;
-  ensure(commands.length <= limit, `A bot can have ${limit} commands.`, "bots");
+  ensure(commands.length <= limit, texts.botCommands({ count: limit }), "bots");
   for (const { name, about } of commands) {
-    ensure(COMMAND_NAME.test(name), "A command has 1–32 letters, digits, - and _.");
+    ensure(COMMAND_NAME.test(name), texts.botCommandName);
     checkLine(ABOUT, about, 0);
   }
   const names = new Set(commands.map(({ name }) => name));
-  ensure(names.size === commands.length, "A command is named twice.");
+  ensure(names.size === commands.length, texts.botCommandTwice);
 }
 
 const deleteBot = write("deleteBot", {

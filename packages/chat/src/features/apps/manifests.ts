@@ -7,6 +7,7 @@ import { sha256Of } from "../../sha256.ts";
 import type { Rows } from "../../state/context.ts";
 import { checkLine, type Line } from "../../text.ts";
 import { BOTS } from "../identity/index.ts";
+import { texts } from "./texts.ts";
 
 const EVENTS_MAX = 100;
 const SHORTCUT: Line = { what: "A shortcut's text", bytesMax: 255 };
@@ -48,7 +49,7 @@ export function checkManifest(manifest: AppManifest): void {
 
 export function checkUrl(url: string): void {
   checkLine(REQUEST_URL, url, 0);
-  ensure(url === "" || /^https?:\/\/\S+$/i.test(url), "A request URL begins with http.");
+  ensure(url === "" || /^https?:\/\/\S+$/i.test(url), texts.requestUrl);
 }
 
 export function checkOtherUrls({ urls }: AppUrls, requestUrl = ""): void {

@@ -3,6 +3,8 @@
 import {
   LIMITS,
   RoomVisibility,
+  type ServerText,
+  textToWire,
   type ViewContent,
   type ViewElement,
   ViewElementKind,
@@ -12,6 +14,7 @@ import {
 import type { AccessCache } from "../../access-cache.ts";
 import { tooLarge } from "../../checks.ts";
 import { utf8Length } from "../../text.ts";
+import { texts } from "./texts.ts";
 
 const FORMS: Readonly<Record<number, RegExp>> = {
   [ViewElementKind.VIEW_ELEMENT_KIND_INTEGER]: /^-?\d+$/,
@@ -30,7 +33,7 @@ export function checkedValues(
 ): { values: ViewValue[]; errors: ViewError[] } {
   const { viewValuesBytesMax: max } = LIMITS;
   if (utf8Length(given.flatMap(({ values }) => values).join()) > max) {
-    throw tooLarge(`A form can hold at most ${max / 1_024} KiB.`);
+    throw tooLarge(texts.formLarge({ count: max / 1_024 }));
   }
   const entered = new Map(given.map((one) => [`${one.blockId}\0${one.elementId}`, one.values]));
   const checked = { values: [] as ViewValue[], errors: [] as ViewError[] };
@@ -42,14 +45,17 @@ export function checkedValues(
         .filter((value) => initial.includes(value) || fits(cache, accountId, element, value))
         .slice(0, element.valuesMax);
       checked.values.push({ blockId, elementId: element.id, values });
-      if (values.length < all.length)
-        checked.errors.push({ blockId, text: "That is not possible here." });
+      if (values.length < all.length) checked.errors.push(viewError(blockId, texts.formImpossible));
       else if (element.required && values.join("").trim() === "") {
-        checked.errors.push({ blockId, text: "Fill this in." });
+        checked.errors.push(viewError(blockId, texts.formRequired));
       }
     }
   }
   return checked;
+}
+
+function viewError(blockId: string, text: ServerText): ViewError {
+  return { blockId, text: text.english, textReference: textToWire(text) };
 }
 
 function fits(cache: AccessCache, accountId: number, element: ViewElement, value: string): boolean {

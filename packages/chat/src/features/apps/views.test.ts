@@ -120,7 +120,9 @@ test("P12: a form takes only what is on offer, and only rooms that its person ca
         viewId,
         values: [{ blockId: "b", elementId: "e", values: [value] }],
       });
-    expect((await submit(wrong)).errors).toMatchObject([{ blockId: "b" }]);
+    expect((await submit(wrong)).errors).toMatchObject([
+      { blockId: "b", textReference: { id: expect.stringMatching(/^form/) } },
+    ]);
     expect(app.heard).toEqual([]);
     await submit(right);
     expect(app.heard.pop()?.use?.values).toMatchObject([{ values: [right] }]);

@@ -25,6 +25,7 @@ import {
 } from "./file-store.ts";
 import { UPKEEP_OPERATIONS } from "./file-upkeep.ts";
 import { upload } from "./releases/0.2.0.ts";
+import { texts } from "./texts.ts";
 import { UPLOAD_OPERATIONS } from "./uploads.ts";
 
 const OF_MESSAGE = FILES.where("message_id > 0 AND room_id = ? AND message_id = ?");
@@ -35,7 +36,7 @@ const NAME = scalar<string>("SELECT name FROM files WHERE account_id = ? AND cli
 export function checkFileIds(ids: readonly string[]): void {
   const { filesPerMessageMax: max } = LIMITS;
   if (ids.length > max) throw tooLarge(`You can attach at most ${max} files.`, "files", max);
-  ensure(new Set(ids).size === ids.length, "The same file is attached twice.");
+  ensure(new Set(ids).size === ids.length, texts.fileTwice);
   for (const id of ids) checkLine(LINES.fileId, id);
 }
 
@@ -79,7 +80,7 @@ export function dropAttached(context: ApplyContext, row: MessageRow, ids: readon
 function readyFile(db: Connection, account: AccountRow, clientFileId: string): FileRow {
   const file = db.get(BY_CLIENT_ID, account.id, clientFileId);
   if (file?.messageId === 0 && !file.dropped && file.received === file.size) return file;
-  throw new ParleyError("FILE_NOT_FOUND", "An attached file didn't finish uploading.");
+  throw new ParleyError("FILE_NOT_FOUND", texts.fileUnfinished);
 }
 
 /** Keeps files for a scheduled message. They neither expire nor count as unsent. */

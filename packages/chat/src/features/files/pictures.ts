@@ -4,12 +4,13 @@ import { JPG } from "image-size/types/jpg";
 import { PNG } from "image-size/types/png";
 import { WEBP } from "image-size/types/webp";
 import { invalid, tooLarge } from "../../checks.ts";
+import { texts } from "./texts.ts";
 
 type Formats = Readonly<Record<string, typeof PNG>>;
 
 /** SVG is left out because it can run scripts. */
 export const FORMATS = { "image/png": PNG, "image/jpeg": JPG, "image/webp": WEBP };
-export const NO_PICTURE = "A picture must be a PNG, JPEG or WebP file.";
+export const NO_PICTURE = texts.pictureFormat;
 
 export function checkBytes({ length }: Uint8Array, max: number = LIMITS.avatarBytesMax): void {
   if (length > max) throw tooLarge(`A picture can be at most ${max / 1024} KiB.`, "avatar", max);

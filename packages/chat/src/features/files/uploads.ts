@@ -31,6 +31,7 @@ import {
   type Home,
   hashSoFar,
 } from "./file-store.ts";
+import { texts } from "./texts.ts";
 
 /** Pipelining hides the round trip. Pieces enter the log one by one, so messages get in between. */
 const PACE = {
@@ -90,7 +91,7 @@ const beginUpload = write("beginUpload", {
 function ownFile(db: Connection, accountId: number, fileId: number): FileRow {
   const file = db.get(FILES.byKey, fileId);
   if (file?.accountId === accountId && !file.dropped) return file;
-  throw new ParleyError("FILE_NOT_FOUND", "The upload expired. Upload the file again.");
+  throw new ParleyError("FILE_NOT_FOUND", texts.uploadExpired);
 }
 
 interface Progress extends Pick<FileRow, "size" | "received"> {

@@ -5,6 +5,7 @@ import {
   ParleyError,
   type ProviderIdentity,
   RoomRemovalReason,
+  type ServerText,
 } from "@parley/protocol";
 import { accountDeactivated } from "../../checks.ts";
 import { internalRead } from "../../operation.ts";
@@ -31,6 +32,7 @@ import { orphanedRooms } from "./passwords.ts";
 import { conflictError, isOwnersWord, resolve } from "./resolver.ts";
 import { pauseEmail, revokePassword } from "./revocation.ts";
 import { changeRole, type Flags, roleAct } from "./roles.ts";
+import { texts } from "./texts.ts";
 import { followClaims, groupOf, roomsByGroups } from "./user-groups.ts";
 import { numbered } from "./usernames.ts";
 
@@ -51,7 +53,7 @@ interface Admission {
   readonly role: Flags;
 }
 
-export function signOnFailed(message: string): ParleyError {
+export function signOnFailed(message: ServerText): ParleyError {
   return new ParleyError("SIGN_ON_FAILED", message);
 }
 
@@ -79,14 +81,11 @@ export function mayBeTheirs({ username: named }: AccountRow): ParleyError {
 }
 
 export function noGroups(): ParleyError {
-  return signOnFailed(
-    "The provider didn't send your groups, which decide your role. Ask an admin to check its groups claim.",
-  );
+  return signOnFailed(texts.noGroups);
 }
 
 export function newAccount(context: ApplyContext, person: Person): AccountRow {
-  if (context.state.instanceOwnerId === 0)
-    throw signOnFailed("Set the team up first, with a password.");
+  if (context.state.instanceOwnerId === 0) throw signOnFailed(texts.teamFirst);
   const names = { ...numbered(context, person), displayName: person.displayName };
   return createPerson(context, { source: Source.provider }, names);
 }

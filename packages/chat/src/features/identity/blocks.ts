@@ -9,6 +9,7 @@ import { accountOf, blockedIds } from "../../state/access.ts";
 import { pending, since } from "../../state/catch-up.ts";
 import { blockedChange } from "../../state/context.ts";
 import { accountView } from "../../state/views.ts";
+import { texts } from "./texts.ts";
 
 /** Deleted accounts leave the list with its next change. */
 const block = write("block", {
@@ -18,7 +19,7 @@ const block = write("block", {
   apply(context, account, command) {
     const { state, revision } = context;
     const target = accountOf(context, command.accountId);
-    ensure(target !== account, "You can't block yourself.");
+    ensure(target !== account, texts.blockSelf);
     let accountIds = [...blockedIds(account)];
     if (accountIds.includes(target.id) === command.blocked) return { blocked: { accountIds } };
     accountIds = accountIds.filter((id) => id !== target.id && state.liveAccount(id));

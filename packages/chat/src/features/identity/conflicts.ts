@@ -1,6 +1,11 @@
 // Takes the resolver's conflicts to the owner. A refused command changes nothing, so the node that
 // got the refusal reports it.
-import { type AccountConflict, type AccountSource, ParleyError } from "@parley/protocol";
+import {
+  type AccountConflict,
+  type AccountSource,
+  ParleyError,
+  textToWire,
+} from "@parley/protocol";
 import { NOBODY } from "../../actor.ts";
 import type { AskedNode, Caller } from "../../asked-node.ts";
 import { checkAccountId, ensure } from "../../checks.ts";
@@ -15,6 +20,7 @@ import { record } from "../shared/audit-log.ts";
 import { PROVIDER, SCIM } from "./identities.ts";
 import { checkEmail, mailboxOf } from "./mail-store.ts";
 import { Source } from "./origins.ts";
+import { findConflictText } from "./resolver.ts";
 import { pauseEmail } from "./revocation.ts";
 
 const CONFLICTS = new Table("conflicts", {
@@ -79,8 +85,10 @@ export function settleConflict({ db }: ApplyContext, accountId: number): void {
 export function openConflicts(rows: Rows, countMax: number): AccountConflict[] {
   return rows.db.all(SINCE, rows.time.dateMs - LISTED_MS, countMax).map((row) => {
     const account = rows.account(row.accountId);
+    const text = account && findConflictText(row.problem, account);
     return {
       ...row,
+      problemReference: text && textToWire(text),
       account: account && accountView(account),
       source: row.source as AccountSource,
     };

@@ -2,7 +2,12 @@
 // with their features, where a token is checked without a query. A credential without a row is
 // from before 0.4.0: its issuer is unknown, and it works.
 
-import { CredentialKind, CredentialProof, RoomRemovalReason } from "@parley/protocol";
+import {
+  CredentialKind,
+  CredentialProof,
+  RoomRemovalReason,
+  type ServerText,
+} from "@parley/protocol";
 import { administers, denied } from "../../checks.ts";
 import { recordsNoProvenance } from "../../releases/0.3.0.ts";
 import { bool, int, Table } from "../../sql/table.ts";
@@ -12,6 +17,7 @@ import type { AccountRow, MemberRow } from "../../state/tables.ts";
 import { wasImported } from "../shared/import-store.ts";
 import { PROVISIONS } from "./identities.ts";
 import { noteOrigin, originOf, Source } from "./origins.ts";
+import { texts } from "./texts.ts";
 
 export const Kind = {
   password: CredentialKind.CREDENTIAL_KIND_PASSWORD,
@@ -127,22 +133,23 @@ export function checkMayIssue(
 }
 
 /** The rule. It says why a credential does not count now, or gives undefined. */
-export function objectionTo(rows: Rows, credential: CredentialRow): string | undefined {
+export function objectionTo(rows: Rows, credential: CredentialRow): ServerText | undefined {
   const { accountId, kind, issuerId, proof } = credential;
-  const [account, issuer] = [rows.account(accountId), rows.account(issuerId)];
-  if (account === undefined || account.deactivated) return "The account is deactivated.";
-  if (proof === Proof.none) return "It has to be confirmed again.";
+  const account = rows.account(accountId);
+  const issuer = rows.account(issuerId);
+  if (account === undefined || account.deactivated) return texts.pausedAccount;
+  if (proof === Proof.none) return texts.pausedConfirm;
   if (kind === Kind.link && proof === Proof.mailbox)
     return objectionTo(rows, credentialOf(rows, accountId, Kind.email));
   if (issuer === undefined || issuerId === accountId) return undefined;
-  if (issuer.deleted || issuer.deactivated) return "Its issuer has left.";
-  if (issuer.guest) return "Its issuer is a guest now.";
+  if (issuer.deleted || issuer.deactivated) return texts.pausedLeft;
+  if (issuer.guest) return texts.pausedGuest;
   const isOut = account.bot && wasRemoved(rows.memberRow(credential.roomId, issuerId));
-  if (account.bot) return isOut ? "Its issuer was removed." : undefined;
+  if (account.bot) return isOut ? texts.pausedRemoved : undefined;
   // The owner is trusted, so what they have issued outlasts their ownership.
   if (proof === Proof.owner) return undefined;
-  if (!administers(issuer)) return "Its issuer is no admin any more.";
-  return wouldGain(rows, issuer, credential) ? "The account is somebody's now." : undefined;
+  if (!administers(issuer)) return texts.pausedNoAdmin;
+  return wouldGain(rows, issuer, credential) ? texts.pausedTaken : undefined;
 }
 
 export function counts(rows: Rows, accountId: number, kind: number): boolean {

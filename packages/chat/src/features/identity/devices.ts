@@ -13,6 +13,7 @@ import { credentialOf, Kind } from "./credential-store.ts";
 import { cleanCode } from "./factor-checks.ts";
 import { PROVIDER_SIGN_INS } from "./identities.ts";
 import { checkToken, handOverToken, newToken, openSignIn } from "./sign-ins.ts";
+import { texts } from "./texts.ts";
 
 const CONFIRMED = new Table("confirmed_devices", {
   tag: 111,
@@ -39,7 +40,7 @@ export function deviceCodeOf(secretHash: Uint8Array): string {
 function checkCode({ code }: { code: string }): void {
   const values = [...code.slice(0, CODE_LENGTH - 1)].map((sign) => SIGNS.indexOf(sign));
   if (code.length === CODE_LENGTH && withCheckSign(values) === code) return;
-  throw new ParleyError("WRONG_CODE", "That code has a typo. Compare it with your terminal.");
+  throw new ParleyError("WRONG_CODE", texts.deviceTypo);
 }
 
 const confirmDevice = write("confirmDevice", {

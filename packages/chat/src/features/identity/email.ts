@@ -39,6 +39,7 @@ import {
 } from "./mail-store.ts";
 import { noteOrigin } from "./origins.ts";
 import { refuseOversizedPassword } from "./sign-ins.ts";
+import { texts } from "./texts.ts";
 
 const { MAIL_KIND_INVITATION: INVITATION, MAIL_KIND_PASSWORD: PASSWORD } = MailKind;
 
@@ -47,10 +48,7 @@ const FORGOTTEN_GAP_MS = 15 * 60_000;
 
 function mailOf({ mail }: AskedNode): MailPort {
   if (mail !== undefined) return mail;
-  throw new ParleyError(
-    "MAIL_FAILED",
-    "This server sends no mail. Its operator can add `mail` to its configuration.",
-  );
+  throw new ParleyError("MAIL_FAILED", texts.noMail);
 }
 
 /** It takes the password, since whoever has the address can set a new one. */
@@ -132,11 +130,10 @@ const mailLink = write("mailLink", {
     const account = personOf(context, accountId);
     checkNotDeactivated(context, account);
     if (mailboxOf(context, accountId).email === "") {
-      throw new ParleyError("MAIL_FAILED", `${account.username} has no email address yet.`);
+      throw new ParleyError("MAIL_FAILED", texts.noEmail({ name: account.username }));
     }
     if (usableEmail(context.state, accountId) === "") {
-      const message = `The email address of ${account.username} is not confirmed. They can confirm it, or the owner sets it again.`;
-      throw new ParleyError("MAIL_FAILED", message);
+      throw new ParleyError("MAIL_FAILED", texts.recipientUnconfirmed({ name: account.username }));
     }
     queueMail(context, accountId, isInUse(account) ? PASSWORD : INVITATION);
   },

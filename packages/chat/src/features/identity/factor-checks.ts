@@ -16,6 +16,7 @@ import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
 import { mayUsePassword, teamOf } from "../shared/team-store.ts";
 import { counts, credentialOf, Kind, Proof } from "./credential-store.ts";
 import { PROVIDER_SIGN_INS } from "./identities.ts";
+import { texts } from "./texts.ts";
 
 export const FACTORS = new Table("second_factors", {
   tag: 105,
@@ -63,8 +64,7 @@ export function cleanCode(typed: string): string {
 }
 
 export function wrongCode(): ParleyError {
-  const message = "That code is wrong. Try the next one, and check your phone's clock.";
-  return new ParleyError("WRONG_CODE", message);
+  return new ParleyError("WRONG_CODE", texts.wrongCode);
 }
 
 function checkNotPaused({ pausedUntilMs }: FactorRow, nowMs: number): void {
@@ -72,8 +72,7 @@ function checkNotPaused({ pausedUntilMs }: FactorRow, nowMs: number): void {
   // A longer pause is from before the clocks were set back.
   if (leftMs <= 0 || leftMs > 2 * DAY_MS) return;
   const minutes = Math.ceil(leftMs / MINUTE_MS);
-  const message = `Too many wrong codes. Wait ${minutes} min, or use a recovery code.`;
-  throw new ParleyError("WRONG_CODE", message);
+  throw new ParleyError("WRONG_CODE", texts.manyCodes({ count: minutes }));
 }
 
 // ---- On the asked node
@@ -110,9 +109,7 @@ export async function proofOf(
   checkNotPaused(factor, node.wallMs());
   const secret = node.secrets.open(factorPurpose(accountId), factor.sealedSecret);
   if (secret === undefined) {
-    const message =
-      "This server lacks the secret to check your code. Use a recovery code, and tell an admin.";
-    throw new ParleyError("WRONG_CODE", message);
+    throw new ParleyError("WRONG_CODE", texts.noSecret);
   }
   const step = node.secrets.stepOf(secret, code);
   if (step > 0) return { factorRevision, step, recoveryHash: NO_BYTES };
@@ -155,7 +152,7 @@ export function spendProof(
   const behind = factor.usedStep - step;
   const isUsed =
     step > 0 ? behind >= 0 && behind <= STEPS_APART_MAX : left.length === hashes.length;
-  if (isUsed) throw new ParleyError("WRONG_CODE", "That code has been used. Enter the next one.");
+  if (isUsed) throw new ParleyError("WRONG_CODE", texts.usedCode);
   const spent = { usedStep: step || factor.usedStep, recoveryHashes: left.join() };
   db.update(FACTORS, factor, { ...spent, wrongCodes: 0, pausedUntilMs: 0 });
 }
@@ -186,8 +183,7 @@ export function checkPasswordIsEnough(
 ): void {
   const { state, db } = context;
   checkPasswordsOn(state, account);
-  if (!counts(state, account.id, Kind.password))
-    throw denied("Whoever set this password has left. Reset it, or ask the owner for a link.");
+  if (!counts(state, account.id, Kind.password)) throw denied(texts.passwordLeft);
   const factor = db.get(FACTORS.byKey, account.id);
   if (factor !== undefined) spendProof(context, factor, proof);
   else if (needsFactor(state, account)) {
@@ -206,7 +202,7 @@ export function checkSignInIsStrong(
   account: AccountRow,
 ): void {
   if (db.get(FACTORS.byKey, account.id) && isByPasswordAlone(state, account, caller.sessionId))
-    throw denied("Sign out, and sign in again with your second factor first.");
+    throw denied(texts.factorFirst);
 }
 
 /** Where the team requires a factor, a password alone must not be enough to add one. */
@@ -215,9 +211,7 @@ export function checkMayEnrol({ state, caller, dateMs }: ApplyContext, account: 
   const { issuedAtMs } = credentialOf(state, account.id, Kind.password);
   // An older password's holder may have no other proof, and the upgrade must not lock them out.
   if (issuedAtMs === 0 ? !account.linked : dateMs - issuedAtMs < ENROLMENT_MS) return;
-  throw denied(
-    "Your password alone can't add a second factor any more. Sign in another way, reset your password, or ask an admin to reset your second factor.",
-  );
+  throw denied(texts.passwordAlone);
 }
 
 /** Whoever could no longer sign in as they did has a day to go on working. */

@@ -8,6 +8,7 @@ import type { ApplyContext, Rows } from "../../state/context.ts";
 import type { AccountRow } from "../../state/tables.ts";
 import { checkLine, cleanLine, type Line } from "../../text.ts";
 import { counts, issue, Kind, Proof, type Provenance } from "./credential-store.ts";
+import { texts } from "./texts.ts";
 
 export const MAILBOXES = new Table("mailboxes", {
   tag: 112,
@@ -66,7 +67,7 @@ export function validateEmail(typed: string): string {
 
 export function checkEmail(email = ""): void {
   checkLine(EMAIL, email, 0);
-  ensure(email === "" || ADDRESS.test(email), "An email address looks like ann@example.org.");
+  ensure(email === "" || ADDRESS.test(email), texts.badEmail);
 }
 
 export function checkEmailFree({ db }: ApplyContext, email: string, accountId: number): void {

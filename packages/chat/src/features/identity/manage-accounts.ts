@@ -37,6 +37,7 @@ import { checkSecretUnused, giveLink } from "./passwords.ts";
 import { pauseEmail, pauseEmailUnless } from "./revocation.ts";
 import { closeSignIn } from "./sign-ins.ts";
 import { NO_STATUS } from "./status.ts";
+import { texts } from "./texts.ts";
 import { checkNames, checkUsernameFree, normaliseNames } from "./usernames.ts";
 
 const createAccount = write("createAccount", {
@@ -145,7 +146,7 @@ export function setActiveBy(
 /** A room with an active member always has an active owner. */
 export function setActive(context: ApplyContext, account: AccountRow, active: boolean): void {
   if (account.deactivated !== active) return;
-  ensure(!account.owner, "The owner can't be deactivated. Transfer ownership first.");
+  ensure(!account.owner, texts.ownerStays);
   context.tell("onAccessEnded", account);
   context.publishAccount(account, { ...NO_LINK, ...NO_STATUS, deactivated: !active });
   // A leaver's address may go to a newcomer at any time while they are away.
@@ -205,7 +206,7 @@ const removeAccount = write("removeAccount", {
   action: "delete accounts",
   audit: ({ accountId }, context) => deletion(context, accountId),
   apply(context, admin, { accountId }) {
-    ensure(accountId !== admin.id, "Delete your own account in its settings.");
+    ensure(accountId !== admin.id, texts.ownAccount);
     eraseAccount(context, managedPerson(context, admin, accountId));
   },
 });
@@ -226,7 +227,7 @@ const resetAccess = write("resetAccess", {
   }),
   apply(context, admin, { accountId, secondFactor, provider }) {
     const account = managedPerson(context, admin, accountId);
-    ensure(!secondFactor || account !== admin, "Remove your own second factor in your settings.");
+    ensure(!secondFactor || account !== admin, texts.ownFactor);
     for (const signIn of context.state.signInsOf(accountId)) closeSignIn(context, signIn);
     if (secondFactor) {
       dropFactor(context, account);

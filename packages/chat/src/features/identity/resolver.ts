@@ -1,7 +1,7 @@
 // Says whose account a person has who arrives from the identity provider, the directory or an
 // import (P14). A stable id decides. An email address counts only where no id contradicts it, and a
 // name never does. It changes nothing, so a test sign-in asks it too.
-import { ParleyError, type ProviderIdentity, type Reason } from "@parley/protocol";
+import { ParleyError, type ProviderIdentity, type Reason, type ServerText } from "@parley/protocol";
 import { scalar } from "../../sql/database.ts";
 import type { Rows } from "../../state/context.ts";
 import type { AccountRow } from "../../state/tables.ts";
@@ -17,6 +17,7 @@ import {
 } from "./identities.ts";
 import { MAILBOX_AT, mailboxOf } from "./mail-store.ts";
 import { BY_FORMER_ID, originOf } from "./origins.ts";
+import { texts } from "./texts.ts";
 
 export type Arrival = { readonly email: string; readonly usernameKey: string } & (
   | { readonly identity: ProviderIdentity; readonly unverifiedEmail?: string | undefined }
@@ -36,24 +37,15 @@ const ANY_MATCH = scalar(
 );
 
 const CONFLICTS = {
-  otherDirectoryId: (name: string) =>
-    `The account ${name} has this email address, but the directory has made it for another id. Correct the id or the address in the directory.`,
-  otherId: (name: string) =>
-    `The account ${name} is connected to another id at the identity provider. If it is this person's, Parley's owner disconnects it, and sets its email address again. If not, the owner removes that address.`,
-  disconnected: (name: string) =>
-    `The account ${name} was connected to another id at the identity provider. If it is this person's, Parley's owner sets its address again. If not, the owner removes its address.`,
-  otherExternalId: (name: string) =>
-    `The account ${name} has this email address, but signs in with another id than this externalId. If it is this person's, Parley's owner sets its address again. If not, the owner removes it.`,
-  owner: (name: string) =>
-    `The account ${name} owns this instance. Sign in with its password, and connect it under Security.`,
-  leaver: (name: string) =>
-    `This email address belongs to the deactivated account ${name}. If that is somebody else's, Parley's owner removes its address.`,
-  unproved: (name: string) =>
-    `The account ${name} has this email address, but it is not confirmed. Parley's owner sets it again, or removes it.`,
-  unverified: (name: string) =>
-    `The account ${name} waits for this email address, but the identity provider has not verified it. Verify it there, or ask the owner.`,
-  namesake: (name: string) =>
-    `The account ${name} may be this person's. Parley's owner can settle that by giving it its address.`,
+  otherDirectoryId: texts.directoryId,
+  otherId: texts.otherId,
+  disconnected: texts.formerId,
+  otherExternalId: texts.externalId,
+  owner: texts.ownersAccount,
+  leaver: texts.deactivatedEmail,
+  unproved: texts.unconfirmedEmail,
+  unverified: texts.waitingEmail,
+  namesake: texts.maybeTheirs,
 };
 export type Conflict = keyof typeof CONFLICTS;
 
@@ -61,7 +53,14 @@ export function conflictError(
   reason: Reason,
   { account: { username: named }, why }: { account: AccountRow; why: Conflict },
 ): ParleyError {
-  return new ParleyError(reason, CONFLICTS[why](named), { subject: "conflict", named });
+  return new ParleyError(reason, CONFLICTS[why]({ name: named }), { subject: "conflict", named });
+}
+
+/** The state holds a conflict in English alone. Undefined if the account was renamed since. */
+export function findConflictText(english: string, account: AccountRow): ServerText | undefined {
+  return Object.values(CONFLICTS)
+    .map((withValues) => withValues({ name: account.username }))
+    .find((text) => text.english === english);
 }
 
 const NEW = { kind: "new" } as const;

@@ -18,6 +18,7 @@ import { setActiveBy } from "./manage-accounts.ts";
 import { noteOrigin, Source } from "./origins.ts";
 import { checkSecretUnused, saveWithLink } from "./passwords.ts";
 import { revokeAddedByPassword, revokePassword } from "./revocation.ts";
+import { texts } from "./texts.ts";
 
 const {
   ACCOUNT_ROLE_GUEST: GUEST,
@@ -39,7 +40,7 @@ const setAccountRole = write("setAccountRole", {
   audit: ({ accountId, role }) => roleAct(accountId, flagsOf(role)),
   apply(context, _admin, { accountId, role }) {
     const account = personOf(context, accountId);
-    ensure(!account.owner, "The owner keeps that role. Transfer ownership first.");
+    ensure(!account.owner, texts.ownerRole);
     changeRole(context, account, flagsOf(role));
     noteOrigin(context, accountId, { roleSource: Source.admin });
     return { account: accountView(account) };
@@ -81,10 +82,10 @@ const transferOwnership = write("transferOwnership", {
     if (heir.deactivated) throw accountDeactivated(heir);
     ensure(!heir.owner, "You already own this instance.");
     ensure(!heir.bot, "A bot can't own the instance.");
-    ensure(heir.passwordHash !== "", `${heir.username} has to set a password first.`);
+    ensure(heir.passwordHash !== "", texts.newOwnerNoPassword({ name: heir.username }));
     // It would stop with the former owner, and nobody could reset it.
     const isOwn = credentialOf(context.state, heir.id, Kind.password).proof !== Proof.owner;
-    ensure(isOwn, `${heir.username} has to change the password that they were given first.`);
+    ensure(isOwn, texts.newOwnerGivenPassword({ name: heir.username }));
     handOver(context, heir);
     return { account: accountView(heir) };
   },

@@ -27,6 +27,7 @@ import {
   wrongCode,
 } from "./factor-checks.ts";
 import { checkPasswordUnchanged, refuseOversizedPassword } from "./sign-ins.ts";
+import { texts } from "./texts.ts";
 
 const SEAL_KEY = new Table("seal_key", { tag: 106, columns: { id: onlyRow, secret: text } });
 /** Under the key 0, in hex. */
@@ -91,8 +92,7 @@ export function addFactor(
   { credentialsRevision, sealedSecret, usedStep, ...command }: AddSecondFactorCommand,
 ): void {
   checkPasswordUnchanged(account, credentialsRevision);
-  if (db.get(FACTORS.byKey, account.id))
-    throw denied("You have a second factor already. Remove it first.");
+  if (db.get(FACTORS.byKey, account.id)) throw denied(texts.hasFactor);
   const recoveryHashes = command.recoveryHashes.map(hexOf).join();
   const fields = { revision, sealedSecret, usedStep, recoveryHashes };
   db.insert(FACTORS, { ...FACTORS.blank, accountId: account.id, ...fields });
@@ -108,7 +108,7 @@ const removeSecondFactor = write("removeSecondFactor", {
   audit: (_, { caller }) => ({ action: "second_factor.remove", accountId: caller.accountId }),
   apply(context, account, { proof }) {
     const factor = context.db.get(FACTORS.byKey, account.id);
-    if (factor === undefined) throw invalid("You have no second factor.");
+    if (factor === undefined) throw invalid(texts.noFactor);
     spendProof(context, factor, proof);
     dropFactor(context, account);
   },

@@ -11,6 +11,7 @@ import {
   ParleyError,
   type ProviderIdentity,
   TestSignOnResponse,
+  textToWire,
 } from "@parley/protocol";
 import { NOBODY } from "../../actor.ts";
 import type { AskedNode, Caller, Claims, ProviderPort } from "../../asked-node.ts";
@@ -47,6 +48,7 @@ import {
   refuseOversizedPassword,
   submitSignIn,
 } from "./sign-ins.ts";
+import { texts } from "./texts.ts";
 import { checkNames, checkStem, displayNameFrom, usernameFrom } from "./usernames.ts";
 
 const CLAIM: Line = { what: "An id from the provider", bytesMax: 512 };
@@ -54,8 +56,7 @@ const CLAIM: Line = { what: "An id from the provider", bytesMax: 512 };
 export { signOnFailed };
 
 function providerOf({ provider }: AskedNode): ProviderPort {
-  if (provider === undefined)
-    throw signOnFailed("This server has no single sign-on. Ask an admin.");
+  if (provider === undefined) throw signOnFailed(texts.noSignOn);
   return provider;
 }
 
@@ -127,7 +128,7 @@ const finishSignOn = write("finishSignOn", {
     const submitted = submitSignIn(node, command, caller);
     const { revision } = await reportingConflict({ node, caller }, arrival, submitted);
     const identity = node.authentication.byHash(tokenHash);
-    if (identity === undefined) throw signOnFailed("You were signed out. Try again.");
+    if (identity === undefined) throw signOnFailed(texts.signedOut);
     return encode(FinishSignOnResponse, {
       ...handOverToken(node, { identity, token }, caller),
       revision,
@@ -169,7 +170,8 @@ const testSignOn = served("testSignOn", async (node, { secret, url }, caller, { 
     .then((said) => node.reads.ask(admissionPreview, personIn(node, said), caller))
     .catch((cause: unknown) => {
       if (claims === "") throw cause;
-      return { refusal: ParleyError.from(cause).message };
+      const { text } = ParleyError.from(cause);
+      return { refusal: text.english, refusalReference: textToWire(text) };
     });
   const revision = node.accessCache.appliedIndex;
   return encode(
@@ -202,8 +204,7 @@ const linkProvider = write("linkProvider", {
     const { identity } = command as Identified<typeof command>;
     checkSignInIsStrong(context, account);
     const managed = context.db.get(PROVISION_BY_ID, identity.objectId);
-    if (managed && managed.accountId !== account.id)
-      throw signOnFailed("The directory has made another account for you. Sign in to that one.");
+    if (managed && managed.accountId !== account.id) throw signOnFailed(texts.otherAccount);
     connect(context, account, command);
   },
 });
@@ -218,7 +219,7 @@ export function connect(
   if (holder === account) return;
   if (holder !== undefined || isClaimed(context.state, account, identity)) {
     const { username } = holder ?? account;
-    throw signOnFailed(`The account ${username} is connected already. An admin can disconnect it.`);
+    throw signOnFailed(texts.alreadyConnected({ name: username }));
   }
   link(context, account, identity, { issuerId: account.id, proof: Proof.password });
 }

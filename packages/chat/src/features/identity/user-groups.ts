@@ -32,6 +32,7 @@ import {
   type UserGroupRow,
 } from "../shared/user-group-store.ts";
 import { PROVIDER } from "./identities.ts";
+import { texts } from "./texts.ts";
 import { checkNames, checkUsernameFree } from "./usernames.ts";
 
 const CLAIM: Line = { what: "The provider's group", bytesMax: 256 };
@@ -56,11 +57,11 @@ const saveUserGroup = write("saveUserGroup", {
   normalised: "The group's name",
   check({ groupId, name, nameKey, claim = "", rooms, ...changes }) {
     const { userGroupRoomsMax: max } = LIMITS;
-    ensure(isId(groupId) || name !== undefined, "A new group needs a name.");
+    ensure(isId(groupId) || name !== undefined, texts.groupName);
     if (name !== undefined) checkNames({ username: name, usernameKey: nameKey, displayName: name });
-    ensure(!ROOM_WORDS.includes(nameKey), `@${name} calls the whole room. Choose another name.`);
+    ensure(!ROOM_WORDS.includes(nameKey), texts.groupCalls({ name: name ?? nameKey }));
     checkLine(CLAIM, claim, 0);
-    ensure((rooms?.ids.length ?? 0) <= max, `A group can have ${max} rooms.`);
+    ensure((rooms?.ids.length ?? 0) <= max, texts.groupRooms({ count: max }));
     checkChangeCount(changes);
   },
   retryKey: everyField,
@@ -84,7 +85,7 @@ const saveUserGroup = write("saveUserGroup", {
       checkUsernameFree(context, { username: name, usernameKey: nameKey });
     for (const room of rooms?.ids.map((id) => state.liveRoom(id)) ?? []) {
       if (room === undefined || !isPublic(room))
-        throw new ParleyError("ROOM_NOT_FOUND", "A group's rooms must be public.");
+        throw new ParleyError("ROOM_NOT_FOUND", texts.groupPublic);
     }
     for (const id of command.add) personOf(context, id);
     const roomIds = rooms ? [...new Set(rooms.ids)].join() : before.roomIds;
@@ -167,7 +168,7 @@ export function groupOf({ db }: Rows, groupId: number): UserGroupRow {
 /** It is not saved yet. */
 export function newGroup({ db, revision }: ApplyContext): UserGroupRow {
   const { userGroupsMax: max } = LIMITS;
-  ensure(db.all(ALL_USER_GROUPS).length < max, `There can be ${max} groups. Delete one first.`);
+  ensure(db.all(ALL_USER_GROUPS).length < max, texts.manyGroups({ count: max }));
   return { ...USER_GROUPS.blank, id: revision };
 }
 

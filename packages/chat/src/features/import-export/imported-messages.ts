@@ -12,7 +12,9 @@ import {
   messageOf,
   ParleyError,
   RecordActCommand,
+  type ServerText,
   ThreadSummary,
+  textToWire,
 } from "@parley/protocol";
 import { isCardUrl } from "@parley/protocol/cards";
 import { type Actor, NOBODY } from "../../actor.ts";
@@ -108,7 +110,8 @@ const importMessages = served("importMessages", async (node, { messages }, calle
       response.added += Number(added && !isGone(message));
       response.changed += Number(changed);
     } catch (cause) {
-      response.problems.push({ index, message: problemOf(ParleyError.from(cause)) });
+      const text = problemOf(ParleyError.from(cause));
+      response.problems.push({ index, message: text.english, messageReference: textToWire(text) });
     }
   };
   const act = { action: "import.messages", actorId: actor.accountId, detail: `${messages.length}` };
@@ -119,9 +122,9 @@ const importMessages = served("importMessages", async (node, { messages }, calle
 });
 
 /** Throws what is not the message's own fault. */
-function problemOf(error: ParleyError): string {
+function problemOf(error: ParleyError): ServerText {
   if (["INVALID_ARGUMENT", "TOO_LARGE", "MALFORMED", "ROOM_NOT_FOUND"].includes(error.reason))
-    return error.message;
+    return error.text;
   if (error.reason !== "PREDECESSOR_MISSING") throw error;
   throw new ParleyError("OUTCOME_UNKNOWN", "Only some of the messages have arrived.");
 }

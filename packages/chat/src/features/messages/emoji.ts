@@ -13,6 +13,7 @@ import type { AccountRow } from "../../state/tables.ts";
 import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { utf8Length } from "../../text.ts";
 import { checkBytes, mediaTypeOf } from "../files/index.ts";
+import { texts } from "./texts.ts";
 
 const EMOJI = new Table("emoji", {
   tag: 142,
@@ -25,7 +26,7 @@ const OTHERS = scalar("SELECT count(*) FROM emoji WHERE name > '' AND name <> ?"
 
 /** With its colons, it fits into a reaction. */
 const NAME_BYTES_MAX = LIMITS.emojiBytesMax - 2;
-const NAME_RULE = `An emoji's name has small letters, digits, _, + and -, in 1 to ${NAME_BYTES_MAX} bytes.`;
+const NAME_RULE = texts.emojiName({ count: NAME_BYTES_MAX });
 
 /** Which characters are letters depends on Unicode's tables, so only the asked node knows. */
 function validateName(name: string): string {
@@ -73,11 +74,7 @@ const addEmoji = write("addEmoji", {
     const { db, revision: id } = context;
     const { customEmojiMax: max } = LIMITS;
     if (db.number(OTHERS, command.name) >= max)
-      throw limitReached(
-        `There can be ${max} custom emoji. Remove one first.`,
-        "custom_emoji",
-        max,
-      );
+      throw limitReached(texts.manyEmoji({ count: max }), "custom_emoji", max);
     drop(context, account, command);
     db.insert(EMOJI, { ...command, id, accountId: account.id });
   },

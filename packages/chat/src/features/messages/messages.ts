@@ -48,6 +48,7 @@ import { addMentions, correctCounts, type Mentions, mentionsOf, NO_MENTIONS } fr
 import { missedMessages } from "./missed-messages.ts";
 import { noteQuote } from "./notices.ts";
 import { tellQuoted } from "./quoted.ts";
+import { texts } from "./texts.ts";
 import { addReply, liveRoot } from "./threads.ts";
 import { repliesUpTo } from "./unread-counts.ts";
 
@@ -140,7 +141,7 @@ export function checkMaySend(
   checkNotBlocked(context, membership);
   if (membership.room.announcements && threadRootSeq === 0) checkAnnounces(membership, account);
   if (replyToSeq > membership.room.lastSeq)
-    throw new ParleyError("MESSAGE_NOT_FOUND", "The message you're replying to doesn't exist.");
+    throw new ParleyError("MESSAGE_NOT_FOUND", texts.replyGone);
   if (after !== "" && !context.state.messages.isIn(roomId, account.id, after))
     throw new ParleyError("PREDECESSOR_MISSING", "The message before this one has not arrived.");
   return membership;
@@ -148,8 +149,7 @@ export function checkMaySend(
 
 function checkAnnounces({ member }: Membership, account: AccountRow): void {
   if (isAdmin(member) || administers(account) || account.bot) return;
-  const message = "Only admins can post in this room. You can reply in threads.";
-  throw new ParleyError("MUTED", message, { subject: "announcements" });
+  throw new ParleyError("MUTED", texts.announcementsOnly, { subject: "announcements" });
 }
 
 /** Spelled out, because a spread that adds fields is slow. */

@@ -174,7 +174,7 @@ const sendScheduled = write("sendScheduled", {
     const row = ownRow(context, account, id);
     const sent = sendRow(context, row, messageIn(row));
     if (typeof sent === "number") return { seq: sent };
-    throw new ParleyError("NOT_SENT", sent.message, { named: sent.reason });
+    throw new ParleyError("NOT_SENT", sent.text, { named: sent.reason });
   },
 });
 

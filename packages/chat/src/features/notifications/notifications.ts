@@ -27,6 +27,7 @@ import type { MemberRow } from "../../state/tables.ts";
 import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { checkLine, type Line, validateShown } from "../../text.ts";
 import { roomPreferenceEvent } from "../identity/index.ts";
+import { texts } from "./texts.ts";
 
 const NOTIFICATION_SETTINGS = new Table("notification_settings", {
   tag: 55,
@@ -163,11 +164,8 @@ function validateKeywords(typed: readonly string[]): string[] {
   const byKey = new Map<string, string>();
   for (const one of typed) {
     const keyword = validateShown(KEYWORD, one, 1);
-    ensure(keywordsIn(keyword)[0] === keyword, "A keyword can't contain a comma.");
-    ensure(
-      !isTooShortKeyword(keyword),
-      `"${keyword}" is too short. A keyword needs two characters.`,
-    );
+    ensure(keywordsIn(keyword)[0] === keyword, texts.keywordComma);
+    ensure(!isTooShortKeyword(keyword), texts.keywordShort({ keyword }));
     const key = keywordKey(keyword);
     byKey.set(key, byKey.get(key) ?? keyword);
   }
@@ -176,7 +174,7 @@ function validateKeywords(typed: readonly string[]): string[] {
 
 function checkCount(keywords: readonly string[]): void {
   const { keywordsMax: max } = LIMITS;
-  if (keywords.length > max) throw tooLarge(`You can have up to ${max} keywords.`, undefined, max);
+  if (keywords.length > max) throw tooLarge(texts.manyKeywords({ count: max }), undefined, max);
 }
 
 function checkLevel(level: number): void {
@@ -186,7 +184,7 @@ function checkLevel(level: number): void {
 function checkQuietHours({ startMinute, endMinute, timeZone }: QuietHours): void {
   const isInDay = isWhole(startMinute, DAY_MINUTES - 1) && isWhole(endMinute, DAY_MINUTES - 1);
   ensure(isInDay, "Quiet hours must start and end between 00:00 and 23:59.");
-  ensure(startMinute !== endMinute, "Quiet hours can't start and end at the same time.");
+  ensure(startMinute !== endMinute, texts.quietSame);
   ensure(TIME_ZONE.test(timeZone), NO_ZONE);
 }
 

@@ -1,11 +1,12 @@
 // What a push says, and the notices that take its place when a device has had too many.
-import { isResting, type Occasion } from "@parley/protocol";
+import { isResting, type Occasion, type ServerText } from "@parley/protocol";
 import { isDirect, isGroup } from "../../state/access.ts";
 import type { ReadContext } from "../../state/context.ts";
 import type { RoomRow } from "../../state/tables.ts";
 import { authorName } from "../../state/views.ts";
 import { notificationSettingsOf } from "./notifications.ts";
 import { type PushRow, UNREAD_PUSHES_MAX } from "./push.ts";
+import { texts } from "./texts.ts";
 
 export interface DuePush {
   readonly to: PushRow;
@@ -30,15 +31,11 @@ export interface WantedPush {
 
 /** Keeps a push under 2.5 KB, which every service accepts. */
 const TEXT_LENGTH_MAX = 300;
-const ADDED = "Added you to this room";
 
 const NOTICES = {
-  "only-personal": [
-    "Many unread messages in Parley",
-    "Until you read one, you'll only be notified of messages meant for you.",
-  ],
-  paused: ["Many unread messages in Parley", "Notifications are paused until you read one."],
-  "signed-out": ["You were signed out of Parley", "Sign in again to get notifications."],
+  "only-personal": [texts.pushMany, texts.pushOnlyPersonal],
+  paused: [texts.pushMany, texts.pushPaused],
+  "signed-out": [texts.pushSignedOut, texts.pushSignIn],
 } as const;
 
 /** The first push beyond a bound is replaced by a notice, and the others by nothing. */
@@ -62,13 +59,25 @@ export function noticeOf(
   notice: keyof typeof NOTICES,
   messageId: number,
 ): DuePush {
-  const [author, text] = NOTICES[notice];
+  const [title, text] = NOTICES[notice];
   // Workers show a repeat silently, and know it by this number.
   const seq = notice === "signed-out" ? to.sessionId : messageId;
-  const shown = { roomId: 0, seq, threadRootSeq: 0, author, room: "", isGroup: false, text };
+  const shown = {
+    roomId: 0,
+    seq,
+    threadRootSeq: 0,
+    room: "",
+    isGroup: false,
+    ...noticeWords(title, text),
+  };
   const { settings } = notificationSettingsOf(context, to.accountId);
   const isQuiet = isResting({ settings, pausedUntilMs: to.quietUntilMs }, context.time.dateMs);
   return { to, messageId, notice, topic: "notice", payload: JSON.stringify({ ...shown, isQuiet }) };
+}
+
+/** A notice's title takes the place of the author. The service worker fills in no values. */
+export function noticeWords(title: ServerText, text: ServerText): Record<string, string> {
+  return { author: title.english, titleId: title.id, text: text.english, textId: text.id };
 }
 
 /** What is no message has the form of message 0, for the same reason, and a tag of its own. */
@@ -82,7 +91,8 @@ function payloadOf(context: ReadContext, { to, room, revision, occasion }: Wante
   };
   if (occasion.kind === "added") {
     const tag = `added:${revision}`;
-    return JSON.stringify({ ...place, seq: 0, threadRootSeq: 0, text: ADDED, tag });
+    const { english: text, id: textId } = texts.pushAdded;
+    return JSON.stringify({ ...place, seq: 0, threadRootSeq: 0, text, textId, tag });
   }
   const { seq, threadRootSeq, body, attachments } = occasion.message;
   const text = to.hideText ? "" : body || attachments.map(({ name }) => name).join(", ");

@@ -16,6 +16,7 @@ import type { ApplyContext, ReadContext } from "../../state/context.ts";
 import { SIGN_INS } from "../../state/tables.ts";
 import { timeAfter } from "../../state/time.ts";
 import { STATE_VERSION_0_2_0, STATE_VERSION_0_3_0 } from "../../state-version.ts";
+import { texts } from "./texts.ts";
 
 const RESULTS_MAX = 1_000;
 const ID_LENGTH_MAX = 64;
@@ -196,7 +197,7 @@ function pushChanges(db: Connection): AccessChange[] {
 
 function portOf({ push }: AskedNode): PushPort {
   if (push !== undefined) return push;
-  throw denied("Push notifications are turned off on this server.");
+  throw denied(texts.pushOff);
 }
 
 function checkSubscription({ id, endpoint, p256dh, auth, quietUntilMs }: PushSubscription): void {

@@ -1,12 +1,13 @@
 // The pushes of reminders that came due, and of scheduled messages that could not be sent.
-import { isResting, type LaterItem } from "@parley/protocol";
+import { isResting, type LaterItem, untranslated } from "@parley/protocol";
 import { blockedIds } from "../../state/access.ts";
 import type { ReadContext } from "../../state/context.ts";
 import { LATER, laterView } from "../messages/index.ts";
 import { notificationSettingsOf } from "./notifications.ts";
 import { isSignedIn, PUSH_SUBSCRIPTIONS, UNREAD_PUSHES_MAX } from "./push.ts";
-import { type DuePush, shortened } from "./push-content.ts";
+import { type DuePush, noticeWords, shortened } from "./push-content.ts";
 import type { PushRange } from "./push-due.ts";
+import { texts } from "./texts.ts";
 
 const CAME_DUE = LATER.join(
   PUSH_SUBSCRIPTIONS,
@@ -27,14 +28,17 @@ export function laterPushes(
     const { settings } = notificationSettingsOf(context, to.accountId);
     if (isResting({ settings, pausedUntilMs: to.quietUntilMs }, row.dueAtMs)) return [];
     const item = laterView(context, row);
+    const title = item.isMessage ? texts.pushNotSent : texts.pushReminder;
+    const own = to.hideText ? "" : shortened(textOf(context, to.accountId, item));
     // It has the form of a direct message in room 0, which older service workers can show too.
     const payload = JSON.stringify({
-      ...{ roomId: 0, seq: messageId, threadRootSeq: 0, room: "", isGroup: false },
+      roomId: 0,
+      seq: messageId,
+      threadRootSeq: 0,
+      room: "",
+      isGroup: false,
       isLater: true,
-      author: item.isMessage ? "Scheduled message not sent" : "Reminder",
-      text:
-        (!to.hideText && shortened(textOf(context, to.accountId, item))) ||
-        "Open Parley to see it.",
+      ...noticeWords(title, own === "" ? texts.pushOpen : untranslated(own)),
     });
     return { to, messageId, topic: `later ${row.id}`, payload };
   });

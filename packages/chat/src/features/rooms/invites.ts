@@ -33,6 +33,7 @@ import { dateAtAge } from "../../state/time.ts";
 import { accountView } from "../../state/views.ts";
 import { STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { validateSecret } from "../../text.ts";
+import { texts } from "./texts.ts";
 
 export const INVITES = new Table("invites", {
   tag: 11,
@@ -76,7 +77,7 @@ const createInvite = write("createInvite", {
     const { inviteTtlMsMax, inviteUsesMax } = LIMITS;
     checkSecretHash(secretHash);
     ensure(isWhole(roomId), "The room id is out of range.");
-    ensure(!guest || roomId !== 0, "An invite for guests needs a room.");
+    ensure(!guest || roomId !== 0, texts.guestInvite);
     ensure(isWhole(ttlMs, inviteTtlMsMax), "An invite lasts at most 365 days.");
     ensure(
       isWhole(usesMax, inviteUsesMax),

@@ -66,6 +66,7 @@ import {
   sealHistory,
   setRoleOf,
 } from "./membership.ts";
+import { texts } from "./texts.ts";
 
 const { ROOM_ROLE_MEMBER, ROOM_ROLE_OWNER } = RoomRole;
 const {
@@ -232,7 +233,7 @@ const setRole = write("setRole", {
     if (member === undefined) {
       throw notAMember(target);
     }
-    ensure(!target.bot || command.role !== ROOM_ROLE_OWNER, "A bot can't own a room.");
+    ensure(!target.bot || command.role !== ROOM_ROLE_OWNER, texts.botOwner);
     if (command.role > member.role) checkNotDeactivated(context, target);
     if (member.role !== command.role) {
       const isOtherOwner = (one: MemberRow) =>

@@ -10,6 +10,7 @@ import { changed, inPublic } from "../shared/audit-log.ts";
 import { namedRoomAuthority } from "./members.ts";
 import { joinUnasked, ownRoomView } from "./membership.ts";
 import { publishRoom } from "./rooms.ts";
+import { texts } from "./texts.ts";
 
 const setRoomRules = write("setRoomRules", {
   since: STATE_VERSION_0_3_0,
@@ -29,10 +30,10 @@ const setRoomRules = write("setRoomRules", {
     if (isDefault !== room.isDefault) checkRank(account, "admin", "change the default rooms");
     if (isDefault) {
       const { defaultRoomsMax: max } = LIMITS;
-      ensure(isPublic(room) && !archived, "A default room must be public, and not archived.");
+      ensure(isPublic(room) && !archived, texts.defaultRoom);
       ensure(
         room.isDefault || state.defaultRooms().length < max,
-        `There can be ${max} default rooms.`,
+        texts.manyDefaultRooms({ count: max }),
       );
     }
     const wasArchived = room.archived;

@@ -67,6 +67,7 @@ import {
   roomRemovedEvent,
   roomResetEvent,
 } from "./membership.ts";
+import { texts } from "./texts.ts";
 
 const { ROOM_HISTORY_OPEN } = RoomHistory;
 export const DIRECTORY = ROOMS.where(
@@ -140,7 +141,7 @@ const updateRoom = write("updateRoom", {
       visibility: command.visibility || room.visibility,
     };
     checkReaders(context, { room, member }, next.visibility, command);
-    ensure(isPublic(next) || room.memberCount > 0, "Join the room before you make it private.");
+    ensure(isPublic(next) || room.memberCount > 0, texts.joinFirst);
     checkNameFree(context, next);
     if (next.nameKey !== room.nameKey && state.stateVersion >= STATE_VERSION_0_2_0)
       next.formerNames = withNameRetired(context, room);
@@ -282,8 +283,7 @@ function checkReaders(
 ): void {
   const isTurned = visibility !== room.visibility && state.stateVersion >= STATE_VERSION_0_1_0;
   if ((isTurned || history !== 0) && !isOwner(member)) {
-    const message = "Only room owners can change its visibility or history.";
-    throw denied(message, "room");
+    throw denied(texts.roomOwners, "room");
   }
   const isOpening = history === ROOM_HISTORY_OPEN || (isTurned && isPublic({ visibility }));
   if (isOpening && room.historySealed && historyFloor(room, member) > 0) {

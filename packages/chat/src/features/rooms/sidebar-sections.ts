@@ -2,6 +2,7 @@
 import { LIMITS, type SaveSectionRequest, type SidebarSection } from "@parley/protocol";
 import { ensure, invalid, isId, isWhole, limitReached } from "../../checks.ts";
 import { checkLine, type Line, validateShown } from "../../text.ts";
+import { texts } from "./texts.ts";
 
 const NAME: Line = {
   what: "The section's name",
@@ -9,7 +10,7 @@ const NAME: Line = {
   bytesMax: LIMITS.sectionNameBytesMax,
 };
 const { roomsPerSectionMax: ROOMS_MAX } = LIMITS;
-const FULL = `A section holds at most ${ROOMS_MAX} rooms.`;
+const FULL = texts.sectionRooms({ count: ROOMS_MAX });
 
 export function cleanSection(change: SaveSectionRequest): SaveSectionRequest {
   const { name } = change;

@@ -1,6 +1,6 @@
 // What a test sign-in would have done.
 
-import { AccountRole, type CallResult } from "@parley/client/browser";
+import { AccountRole, type CallResult, textFromWire } from "@parley/client/browser";
 import { formatList } from "../../../text/locale.ts";
 import { inPageLanguage } from "../../../text/server-words.ts";
 import { Alert } from "../../../ui/parts.tsx";
@@ -15,7 +15,9 @@ const roleNames = (): Readonly<Record<number, string>> => ({
   [AccountRole.ACCOUNT_ROLE_GUEST]: t("ssoTest.guest"),
 });
 
-export function SignOnTest({ claims, refusal, account, adopted, role, groups }: TestOutcome) {
+export function SignOnTest(outcome: TestOutcome) {
+  const { claims, account, adopted, role, groups } = outcome;
+  const refusal = inPageLanguage(textFromWire(outcome.refusal, outcome.refusalReference));
   const name = account?.username ?? "";
   const facts = [
     [t("ssoTest.account"), account?.id === 0 ? t("ssoTest.new", { name }) : name],
@@ -25,7 +27,7 @@ export function SignOnTest({ claims, refusal, account, adopted, role, groups }: 
   return (
     <>
       {refusal ? (
-        <Alert text={t("ssoTest.refused", { refusal: inPageLanguage(refusal) })} />
+        <Alert text={t("ssoTest.refused", { refusal })} />
       ) : (
         <dl className="facts">
           {facts.map(([title, fact]) => (

@@ -7,6 +7,7 @@ import {
   type Credential,
   CredentialKind,
   CredentialProof,
+  textFromWire,
 } from "@parley/client/browser";
 import { withCommas } from "../../../text/locale.ts";
 import { inPageLanguage } from "../../../text/server-words.ts";
@@ -90,7 +91,9 @@ export function CredentialList({ title, about, credentials, holder }: Credential
               <small>{provenanceOf(one)}</small>
               {one.paused && (
                 <small className="paused">
-                  {t("credential.paused", { why: inPageLanguage(one.paused) })}
+                  {t("credential.paused", {
+                    why: inPageLanguage(textFromWire(one.paused, one.pausedReference)),
+                  })}
                 </small>
               )}
             </span>

@@ -164,7 +164,7 @@ async function withEach(people: readonly Listed[], work: (username: string) => P
       (cause) =>
         outcome.refused.push({
           username,
-          message: inPageLanguage(ParleyError.from(cause).message),
+          message: inPageLanguage(ParleyError.from(cause).text),
         }),
     );
   }

@@ -1,6 +1,6 @@
 // What waits for a decision: conflicts, and credentials that are paused or of unknown issuer.
 
-import type { AccountConflict } from "@parley/client/browser";
+import { type AccountConflict, textFromWire } from "@parley/client/browser";
 import { inPageLanguage } from "../../../text/server-words.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { personName, shortMoment } from "../../../ui/format.ts";
@@ -75,11 +75,11 @@ function Conflicts({ conflicts }: { readonly conflicts: readonly AccountConflict
     <section className="credentials">
       <h3>{t("review.conflicts")}</h3>
       <ul className="people">
-        {conflicts.map(({ account, source, problem, atMs }) => (
+        {conflicts.map(({ account, source, problem, problemReference, atMs }) => (
           <li key={[account?.id, source].join()}>
             <span className="person">
               <b>{account && personName(account)}</b>
-              {inPageLanguage(problem)}
+              {inPageLanguage(textFromWire(problem, problemReference))}
               <small>
                 {t("review.source", { source: sourceName(source), when: shortMoment(atMs) })}
               </small>

@@ -10,6 +10,7 @@ import type { AccountRow } from "../../../state/tables.ts";
 import { checkLine, LINES, validateFileName } from "../../../text.ts";
 import { inFlight, reserveFile } from "../file-quotas.ts";
 import { BY_CLIENT_ID, type FileRow, folderOf } from "../file-store.ts";
+import { texts } from "../texts.ts";
 import { appendPiece } from "../uploads.ts";
 
 /** A chunk that is not the next one changes nothing. The answer says where to go on. */
@@ -61,5 +62,5 @@ export const upload = write("upload", {
 
 function begin(context: ApplyContext, account: AccountRow, command: UploadCommand): FileRow {
   if (command.offset === 0) return reserveFile(context, account, command, "cluster");
-  throw new ParleyError("FILE_NOT_FOUND", "The upload expired. Upload the file again.");
+  throw new ParleyError("FILE_NOT_FOUND", texts.uploadExpired);
 }

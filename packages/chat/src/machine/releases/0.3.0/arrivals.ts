@@ -36,6 +36,7 @@ import { changeRole, roleAct } from "../../../features/identity/roles.ts";
 import { checkDirectory, provisionAfter } from "../../../features/identity/scim.ts";
 import { checkTokenUnused, openSignIn } from "../../../features/identity/sign-ins.ts";
 import { connect, type Identified } from "../../../features/identity/single-sign-on.ts";
+import { texts } from "../../../features/identity/texts.ts";
 import { followClaims } from "../../../features/identity/user-groups.ts";
 import { numbered } from "../../../features/identity/usernames.ts";
 import { changed, record } from "../../../features/shared/audit-log.ts";
@@ -200,8 +201,7 @@ function checkProvision(
     return;
   // Nothing says whether that is the same person, and a wrong guess would give an account away.
   if (mailboxOf(context, namesake.id).email !== "") return;
-  const message = `The account ${namesake.username} may be this person's. Parley's owner can settle that by giving it its address.`;
-  throw new ParleyError("USERNAME_TAKEN", message);
+  throw new ParleyError("USERNAME_TAKEN", texts.maybeTheirs({ name: namesake.username }));
 }
 
 function newProvisioned(context: ApplyContext, command: ProvisionPersonCommand): AccountRow {

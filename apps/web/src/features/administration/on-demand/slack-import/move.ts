@@ -29,7 +29,7 @@ export interface MoveState {
 const UNFINISHED = "parley:unfinished-import";
 const START: MoveState = { step: "choosing", isStale: false, percent: 0, problem: "" };
 const textOf = (cause: unknown) =>
-  cause instanceof ImportRefused ? inPageLanguage(cause.message) : problemText(cause);
+  cause instanceof ImportRefused ? inPageLanguage(cause.text) : problemText(cause);
 
 export class Move extends ObservableValue<MoveState> {
   /** By Slack's id. They begin as Parley's proposal. */

@@ -146,7 +146,7 @@ function People({ move, plan }: PlanProps) {
   const outcome = (listed: PlannedPerson) => {
     const { id, why, username } = latest.get(listed.id) ?? listed;
     const problem = plan.problems.find(({ slackId }) => slackId === id);
-    if (problem) return <Alert as="small" text={inPageLanguage(problem.message)} />;
+    if (problem) return <Alert as="small" text={inPageLanguage(problem.text)} />;
     return t(PERSON_TEXTS[why], { name: username });
   };
   return (

@@ -16,7 +16,7 @@ import { t } from "./texts.ts";
 
 const EXAMPLES_SHOWN = 3;
 /** Nobody misses these, so they come last. */
-const HARMLESS = /^(notices|profile pictures|files that hold no messages)/;
+const HARMLESS = new Set(["skipNotices", "skipPictures", "skipEmpty"]);
 /** The report names a message by Slack's timestamp. */
 const TIMESTAMP = /\b(\d{10})\.\d{6}\b/;
 
@@ -64,7 +64,7 @@ export function SlackImportScreen({ run }: ScreenProps) {
 
 function ReportView({ report: { counts, done, notes, skipped } }: { readonly report: Report }) {
   const { people, rooms, messages } = counts;
-  const sorted = skipped.toSorted((x, y) => +HARMLESS.test(x.why) - +HARMLESS.test(y.why));
+  const sorted = skipped.toSorted((x, y) => +HARMLESS.has(x.why.id) - +HARMLESS.has(y.why.id));
   return (
     <>
       <h3>{t("move.done")}</h3>
@@ -74,8 +74,8 @@ function ReportView({ report: { counts, done, notes, skipped } }: { readonly rep
       <p className="soft">{t("move.findRoomsHint")}</p>
       {notes.length > 0 && (
         <ul>
-          {[...new Set(notes)].map((note) => (
-            <li key={note}>{inPageLanguage(note)}</li>
+          {[...new Set(notes.map(inPageLanguage))].map((note) => (
+            <li key={note}>{note}</li>
           ))}
         </ul>
       )}
@@ -90,7 +90,7 @@ function ReportView({ report: { counts, done, notes, skipped } }: { readonly rep
           </thead>
           <tbody>
             {sorted.map(({ why, count, examples }) => (
-              <tr key={why}>
+              <tr key={why.english}>
                 <td>{inPageLanguage(why)}</td>
                 <td>{formatNumber(count)}</td>
                 <td data-minor>

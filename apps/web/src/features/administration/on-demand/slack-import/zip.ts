@@ -1,5 +1,5 @@
 // A zip that stays on the owner's disk. Only its directory is read, and then one file at a time.
-import type { ParleyClient } from "@parley/client/browser";
+import { type ParleyClient, textFromWire } from "@parley/client/browser";
 import { contentOf, uploadStream } from "@parley/client/files";
 import {
   type Entry,
@@ -44,7 +44,10 @@ async function* download(client: ParleyClient, url: URL, isPage: boolean) {
   const body = JSON.stringify({ token: client.token, url, is_html: isPage });
   const route = new URL("/imports/file", client.state.address || location.origin);
   const response = await fetch(route, { method: "POST", body });
-  if (!response.ok) throw new Unavailable((await response.json()).error);
+  if (!response.ok) {
+    const refusal = await response.json();
+    throw new Unavailable(textFromWire(refusal.error, refusal.error_reference));
+  }
   if (response.body) yield* chunksOf(response.body);
 }
 

@@ -9,6 +9,7 @@ import {
   hiddenCommands,
   newSecret,
   type ParleyClient,
+  ParleyError,
 } from "@parley/client/browser";
 import { type AppPlan, readManifest } from "@parley/slack/manifest";
 import { useId, useMemo, useState } from "react";
@@ -27,7 +28,7 @@ function planIn(text: string): { plan?: AppPlan; problem?: string } {
   try {
     return text.trim() === "" ? {} : { plan: readManifest(text) };
   } catch (cause) {
-    return { problem: inPageLanguage((cause as Error).message) };
+    return { problem: inPageLanguage(ParleyError.from(cause).text) };
   }
 }
 

@@ -4,6 +4,7 @@ import {
   AppUse,
   type AppView,
   RoomVisibility,
+  textFromWire,
   type ViewElement,
   ViewElementKind,
   type ViewError,
@@ -97,7 +98,8 @@ export function Blocks({ view, entries, setEntries, errors, run }: BlocksProps) 
   return (
     <div className="blocks">
       {blocks.map(({ id: blockId, card, elements }, at) => {
-        const error = errors.find((one) => one.blockId === blockId)?.text ?? "";
+        const found = errors.find((one) => one.blockId === blockId);
+        const error = found ? inPageLanguage(textFromWire(found.text, found.textReference)) : "";
         return (
           <div key={blockId} className="block">
             {card && (
@@ -114,7 +116,7 @@ export function Blocks({ view, entries, setEntries, errors, run }: BlocksProps) 
             ))}
             {error && (
               <div id={`${id}-${at}`} className="error">
-                <Alert as="small" text={inPageLanguage(error)} />
+                <Alert as="small" text={error} />
               </div>
             )}
           </div>

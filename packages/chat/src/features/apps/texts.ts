@@ -1,0 +1,22 @@
+// What the features of this subject say to people, by id.
+import { declareTexts } from "@parley/protocol";
+
+export const { english, texts } = declareTexts({
+  formLarge: "A form can hold at most {count} KiB.",
+  formImpossible: "That is not possible here.",
+  formRequired: "Fill this in.",
+  botRoom: "Add {name} to the room first.",
+  botTokens: "A bot can have {count} tokens. Revoke one first.",
+  botCommands: "A bot can have {count} commands.",
+  botCommandName: "A command has 1–32 letters, digits, - and _.",
+  botCommandTwice: "A command is named twice.",
+  botAdopt: "This bot reads rooms that you can't. Only the instance owner can adopt it.",
+  webhookStopped:
+    "This webhook has stopped, because the person who set it up has lost access. An admin can keep or replace it.",
+  botStopped:
+    "This bot has stopped, because the person who set it up has lost access. An admin can adopt it.",
+  botAdopted: "This bot now belongs to {name}, who can read what it reads.",
+  manyWebhooks: "A room can have {count} webhooks. Delete one first.",
+  manyBots: "You can make {count} bots and webhooks. Delete one first.",
+  requestUrl: "A request URL begins with http.",
+});

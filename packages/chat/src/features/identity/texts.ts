@@ -1,0 +1,66 @@
+// What the features of this subject say to people, by id.
+import { declareTexts } from "@parley/protocol";
+
+export const { english, texts } = declareTexts({
+  wrongCode: "That code is wrong. Try the next one, and check your phone's clock.",
+  usedCode: "That code has been used. Enter the next one.",
+  manyCodes: "Too many wrong codes. Wait {count} min, or use a recovery code.",
+  noSecret:
+    "This server lacks the secret to check your code. Use a recovery code, and tell an admin.",
+  deviceTypo: "That code has a typo. Compare it with your terminal.",
+  passwordLeft: "Whoever set this password has left. Reset it, or ask the owner for a link.",
+  factorFirst: "Sign out, and sign in again with your second factor first.",
+  passwordAlone:
+    "Your password alone can't add a second factor any more. Sign in another way, reset your password, or ask an admin to reset your second factor.",
+  hasFactor: "You have a second factor already. Remove it first.",
+  noFactor: "You have no second factor.",
+  ownFactor: "Remove your own second factor in your settings.",
+  badEmail: "An email address looks like ann@example.org.",
+  noMail: "This server sends no mail. Its operator can add `mail` to its configuration.",
+  noEmail: "{name} has no email address yet.",
+  recipientUnconfirmed:
+    "The email address of {name} is not confirmed. They can confirm it, or the owner sets it again.",
+  blockSelf: "You can't block yourself.",
+  ownerStays: "The owner can't be deactivated. Transfer ownership first.",
+  ownerRole: "The owner keeps that role. Transfer ownership first.",
+  ownAccount: "Delete your own account in its settings.",
+  newOwnerNoPassword: "{name} has to set a password first.",
+  newOwnerGivenPassword: "{name} has to change the password that they were given first.",
+  pausedAccount: "The account is deactivated.",
+  pausedConfirm: "It has to be confirmed again.",
+  pausedLeft: "Its issuer has left.",
+  pausedGuest: "Its issuer is a guest now.",
+  pausedRemoved: "Its issuer was removed.",
+  pausedNoAdmin: "Its issuer is no admin any more.",
+  pausedTaken: "The account is somebody's now.",
+  noSignOn: "This server has no single sign-on. Ask an admin.",
+  teamFirst: "Set the team up first, with a password.",
+  signedOut: "You were signed out. Try again.",
+  otherAccount: "The directory has made another account for you. Sign in to that one.",
+  alreadyConnected: "The account {name} is connected already. An admin can disconnect it.",
+  noGroups:
+    "The provider didn't send your groups, which decide your role. Ask an admin to check its groups claim.",
+  directoryId:
+    "The account {name} has this email address, but the directory has made it for another id. Correct the id or the address in the directory.",
+  otherId:
+    "The account {name} is connected to another id at the identity provider. If it is this person's, Parley's owner disconnects it, and sets its email address again. If not, the owner removes that address.",
+  formerId:
+    "The account {name} was connected to another id at the identity provider. If it is this person's, Parley's owner sets its address again. If not, the owner removes its address.",
+  externalId:
+    "The account {name} has this email address, but signs in with another id than this externalId. If it is this person's, Parley's owner sets its address again. If not, the owner removes it.",
+  ownersAccount:
+    "The account {name} owns this instance. Sign in with its password, and connect it under Security.",
+  deactivatedEmail:
+    "This email address belongs to the deactivated account {name}. If that is somebody else's, Parley's owner removes its address.",
+  unconfirmedEmail:
+    "The account {name} has this email address, but it is not confirmed. Parley's owner sets it again, or removes it.",
+  waitingEmail:
+    "The account {name} waits for this email address, but the identity provider has not verified it. Verify it there, or ask the owner.",
+  maybeTheirs:
+    "The account {name} may be this person's. Parley's owner can settle that by giving it its address.",
+  groupName: "A new group needs a name.",
+  groupCalls: "@{name} calls the whole room. Choose another name.",
+  groupRooms: "A group can have {count} rooms.",
+  groupPublic: "A group's rooms must be public.",
+  manyGroups: "There can be {count} groups. Delete one first.",
+});
