@@ -4,7 +4,8 @@ import fc from "fast-check";
 import { raiseStateVersionCommand, rulesOf, stampCommand, versionOf } from "../src/commands.ts";
 import type { Op } from "../src/operation.ts";
 import { STATE_VERSION } from "../src/state-version.ts";
-import { accountId, op, someId, text } from "./arbitrary-op.ts";
+import { accountId, someId, text } from "./samples/fields.ts";
+import { arbitraryOp } from "./samples/index.ts";
 import { STORIES } from "./stories.ts";
 import { HOUR_MS, START_MS, TTL_MS, tokenHash, uuid } from "./world.ts";
 
@@ -17,7 +18,7 @@ const requestId = fc
 
 const command: fc.Arbitrary<Uint8Array> = fc
   .record({
-    op,
+    op: arbitraryOp,
     // Mostly as time goes; sometimes back, and sometimes far ahead.
     stampMs: fc.oneof(
       { weight: 20, arbitrary: fc.integer({ min: 0, max: 1000 }).map((ms) => START_MS + ms) },

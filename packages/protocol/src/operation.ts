@@ -21,14 +21,14 @@ export interface Operation<Request, Response> {
   readonly response: Codec<Response>;
 }
 
-export function operation<Request, Response>(
+export function operation<Request, Response, Kind extends "read" | "write">(
   fieldNumber: number,
   rpc: string,
-  kind: "read" | "write",
+  kind: Kind,
   auth: "none" | "account",
   request: Codec<Request>,
   response: Codec<Response>,
-): Operation<Request, Response> {
+): Operation<Request, Response> & { readonly kind: Kind } {
   return { fieldNumber, rpc, kind, auth, request, response };
 }
 

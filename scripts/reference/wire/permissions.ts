@@ -1,10 +1,16 @@
-// Who may call an operation. Its option says what they must show. The rest comes from the tables
+// Who may call an operation. Its option says what they must show. The rest comes from the samples
 // that the chat's test of permissions runs against the real service, so the page can't be untrue.
+import type { OperationName } from "@parley/protocol";
 import {
-  BY_SCOPE,
-  ELSEWHERE,
-  IN_ROOMS,
-} from "../../../packages/chat/src/service/access.test.data.ts";
+  CALLS_BY_ROLE,
+  CALLS_IN_ROOMS,
+  SAMPLES,
+} from "../../../packages/chat/test/samples/index.ts";
+import {
+  type MemberOutcome,
+  type Outcome,
+  outcomeIn,
+} from "../../../packages/chat/test/samples/permissions.ts";
 import { camelCase, type Method } from "../../generate/contract.ts";
 import { table } from "../markdown.ts";
 
@@ -29,33 +35,32 @@ const IN_ROOM = {
 /** A sentence, and for an operation in a room a table. */
 export function permissionsOf({ name, options }: Method): [string, ...string[]] {
   const isOwn = (row: { name: string }) => row.name === camelCase(name);
-  const byRole = ELSEWHERE.filter(isOwn).flatMap(({ expected, when = "call it" }) => {
+  const byRole = CALLS_BY_ROLE.filter(isOwn).flatMap(({ byRole: expected, when = "call it" }) => {
     if (expected.owner !== "ok") return [];
     if (expected.member === "ok")
-      return expected.guest === "denied" ? `A guest may not ${when}.` : [];
+      return expected.guest === "PERMISSION_DENIED" ? `A guest may not ${when}.` : [];
     return `Only the instance${expected.admin === "ok" ? "'s owner and admins" : " owner"} may ${when}.`;
   });
   const sentence = [CALLERS[options?.auth ?? ""], ...byRole, ...forBots(camelCase(name))].join(" ");
-  const rows = IN_ROOMS.filter(isOwn).map(({ when, expected }) => [
+  const rows = CALLS_IN_ROOMS.filter(isOwn).map(({ when, inRoom }) => [
     when ?? "call it",
-    ...Object.keys(IN_ROOM).map((who) => answerOf(expected[who as keyof typeof IN_ROOM])),
+    ...Object.keys(IN_ROOM).map((who) => answerOf(inRoom[who as keyof typeof IN_ROOM])),
   ]);
   if (rows.length === 0) return [sentence];
   return [sentence, table(["who may", ...Object.values(IN_ROOM)], rows)];
 }
 
 function forBots(name: string): string[] {
-  return Object.entries(BY_SCOPE)
-    .filter(([, names]) => names.some((one) => one === name))
-    .map(([scope]) =>
-      scope === "any" ? "Bots may call it." : `A bot needs the scope \`${scope}\`.`,
-    );
+  // The cluster's operations have no samples.
+  const scope = SAMPLES[name as OperationName]?.scope;
+  if (scope === undefined) return [];
+  return [scope === "any" ? "Bots may call it." : `A bot needs the scope \`${scope}\`.`];
 }
 
 /** The fixture has no app and no button, so these refusals come after the check of permissions. */
-const ALLOWED = ["ok", "away/action", "action"];
+const ALLOWED: readonly Outcome[] = ["ok", "APP_UNAVAILABLE", "ACTION_NOT_FOUND"];
 
-function answerOf(expected: string): string {
-  if (ALLOWED.includes(expected)) return "yes";
-  return expected.startsWith("ok/") ? "in a public room" : "no";
+function answerOf(expected: MemberOutcome): string {
+  if (!ALLOWED.includes(outcomeIn("public", expected))) return "no";
+  return ALLOWED.includes(outcomeIn("private", expected)) ? "yes" : "in a public room";
 }

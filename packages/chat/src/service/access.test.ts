@@ -1,7 +1,15 @@
-// Every operation, by every kind of person, in every kind of room. An operation that is in neither
-// table fails here. No answer or refusal may leak a text that the caller must not see.
+// Every operation's samples, by every kind of person, in every kind of room. No answer or refusal
+// may leak a text that the caller must not see.
 import { OPERATIONS } from "@parley/protocol";
 import { beforeAll, expect, test } from "vitest";
+import {
+  CALLS,
+  CALLS_BY_ROLE,
+  CALLS_IN_ROOMS,
+  type NamedCall,
+  SAMPLES,
+} from "../../test/samples/index.ts";
+import { type Outcome, outcomeIn } from "../../test/samples/permissions.ts";
 import {
   PEOPLE,
   PermissionFixture,
@@ -10,14 +18,13 @@ import {
   SCOPES,
   WHISPERS,
 } from "../../test/support/permission-fixture.ts";
-import { BY_SCOPE, ELSEWHERE, IN_ROOMS, REASONS, type Row } from "./access.test.data.ts";
 
 let fixture: PermissionFixture;
 beforeAll(async () => {
   fixture = await PermissionFixture.build();
 });
 
-async function ask(who: string, { name, request }: Row<string>, place: Place) {
+async function ask(who: string, { name, request }: NamedCall, place: Place) {
   const answer = await fixture.ask(who, name, request(place, who));
   const heard = Object.entries(WHISPERS).filter(([text]) => answer.words.includes(text));
   const leaks = heard.filter(([, readers]) => !readers.some((reader) => reader === who));
@@ -25,30 +32,27 @@ async function ask(who: string, { name, request }: Row<string>, place: Place) {
   return answer;
 }
 
-/** Where something else came out than the table says. */
+/** Where something else came out than the sample says. */
 async function differences(
-  asked: Iterable<readonly [string, Row<string>, PlaceName, string]>,
+  asked: Iterable<readonly [string, NamedCall, PlaceName, Outcome]>,
 ): Promise<string[]> {
   const found: string[] = [];
   for (const [who, row, where, expected] of asked) {
     const { outcome } = await ask(who, row, fixture.places[where]);
-    if (outcome === (REASONS[expected] ?? expected)) continue;
+    if (outcome === expected) continue;
     found.push(`${row.name} as ${who} in the ${where}: ${outcome}, and not ${expected}`);
   }
   return found;
 }
 
-test("every operation stands in a table", () => {
-  const named = new Set([...IN_ROOMS, ...ELSEWHERE].map(({ name }) => name));
-  expect([...named].sort()).toEqual(Object.keys(OPERATIONS).sort());
-});
-
 test("what people may do in a room is what they are there", async () => {
-  const asked = IN_ROOMS.flatMap((row) => {
-    const { stranger, banned, blocked, moderator, ...members } = row.expected;
+  const asked = CALLS_IN_ROOMS.flatMap((row) => {
+    const { stranger, banned, blocked, moderator, ...members } = row.inRoom;
     const inside = Object.entries(members).flatMap(([who, expected]) => {
-      const [open = "", closed = open] = expected.split("/");
-      return [[who, row, "square", open] as const, [who, row, "attic", closed] as const];
+      return [
+        [who, row, "square", outcomeIn("public", expected)] as const,
+        [who, row, "attic", outcomeIn("private", expected)] as const,
+      ];
     });
     const outside = ["stranger", "removed"].map((who) => [who, row, "square", stranger] as const);
     const others = [
@@ -70,7 +74,7 @@ test("a room that one may not see can't be told from none", async () => {
     square: ["visitor"],
     apart: ["stranger", "root"],
   } as const;
-  for (const row of IN_ROOMS) {
+  for (const row of CALLS_IN_ROOMS) {
     for (const [where, people] of Object.entries(outsiders)) {
       const place = places[where as keyof typeof outsiders];
       for (const who of people) {
@@ -86,15 +90,15 @@ test("a room that one may not see can't be told from none", async () => {
 });
 
 test("what is about no room depends on the role in the instance", async () => {
-  const asked = ELSEWHERE.flatMap((row) => [
-    ["stranger", row, "attic", row.expected.member] as const,
-    ["guest", row, "attic", row.expected.guest] as const,
-    ["deputy", row, "attic", row.expected.admin] as const,
-    ["root", row, "attic", row.expected.owner] as const,
+  const asked = CALLS_BY_ROLE.flatMap((row) => [
+    ["stranger", row, "attic", row.byRole.member] as const,
+    ["guest", row, "attic", row.byRole.guest] as const,
+    ["deputy", row, "attic", row.byRole.admin] as const,
+    ["root", row, "attic", row.byRole.owner] as const,
   ]);
   expect(await differences(asked)).toEqual([]);
   // Lists and searches go over all that there is.
-  const reads = ELSEWHERE.filter(({ name }) => OPERATIONS[name].kind === "read");
+  const reads = CALLS_BY_ROLE.filter(({ name }) => OPERATIONS[name].kind === "read");
   for (const who of PEOPLE) {
     if (who !== "gone") for (const row of reads) await ask(who, row, fixture.places.attic);
   }
@@ -102,8 +106,8 @@ test("what is about no room depends on the role in the instance", async () => {
 
 test("every write that takes an admin's rights is in the audit log", async () => {
   const rows = [
-    ...ELSEWHERE.filter(({ expected }) => expected.owner === "ok" && expected.member !== "ok"),
-    ...IN_ROOMS.filter(({ expected }) => expected.moderator !== expected.stranger),
+    ...CALLS_BY_ROLE.filter(({ byRole }) => byRole.owner === "ok" && byRole.member !== "ok"),
+    ...CALLS_IN_ROOMS.filter(({ inRoom }) => inRoom.moderator !== inRoom.stranger),
   ].filter(({ name }) => OPERATIONS[name].kind === "write");
   expect(rows.length).toBeGreaterThan(30);
   await fixture.ask("root", "getTeam", {});
@@ -116,25 +120,25 @@ test("every write that takes an admin's rights is in the audit log", async () =>
 
 test("without a sign-in that counts there is nothing but what needs none", async () => {
   const nobodies = ["no sign-in", "garbage", "signed out", "revoked", "gone", "app"];
-  const asked = [...IN_ROOMS, ...ELSEWHERE].flatMap((row) => {
+  const asked = CALLS.flatMap((row) => {
     const isOpen = OPERATIONS[row.name].auth === "none";
-    const expected = isOpen ? (row as Row<"member">).expected.member : "UNAUTHENTICATED";
+    const expected = isOpen && "byRole" in row ? row.byRole.member : "UNAUTHENTICATED";
     return nobodies.map((who) => [who, row, "square", expected] as const);
   });
   expect(await differences(asked)).toEqual([]);
 });
 
 /** Some uses of an operation need more than the operation does. */
-function scopeOf({ name, request }: Row<string>): string | undefined {
+function scopeOf({ name, request }: NamedCall): string | undefined {
   const fields = request(fixture.places.square, "bot");
   if (name === "listRooms" && "public" in fields) return "join";
   if (name === "getAccount" && "username" in fields) return "people";
   if (name === "updateRoom" && ("visibility" in fields || "history" in fields)) return undefined;
-  return Object.keys(BY_SCOPE).find((scope) => BY_SCOPE[scope]?.includes(name));
+  return SAMPLES[name].scope;
 }
 
 test("a bot's token does only what its scopes allow", async () => {
-  const rows = [...IN_ROOMS, ...ELSEWHERE].filter(({ name }) => OPERATIONS[name].auth !== "none");
+  const rows = CALLS.filter(({ name }) => OPERATIONS[name].auth !== "none");
   for (const row of rows) {
     for (const who of [...SCOPES, "bot"]) {
       const needed = scopeOf(row);
@@ -146,13 +150,15 @@ test("a bot's token does only what its scopes allow", async () => {
 });
 
 test("with its scopes, a bot is a member in its rooms, and a stranger to the others", async () => {
-  const rows = IN_ROOMS.filter((row) => scopeOf(row) !== undefined);
-  const asked = rows.map((row) => ["bot", row, "square", row.expected.member] as const);
+  const rows = CALLS_IN_ROOMS.filter((row) => scopeOf(row) !== undefined);
+  const asked = rows.map(
+    (row) => ["bot", row, "square", outcomeIn("public", row.inRoom.member)] as const,
+  );
   expect(await differences(asked)).toEqual([]);
-  const posts = ELSEWHERE.filter(({ name }) => /post/i.test(name));
+  const posts = CALLS_BY_ROLE.filter(({ name }) => /post/i.test(name));
   for (const row of [...rows, ...posts]) {
     const { outcome } = await ask("bot", row, fixture.places.attic);
     expect(outcome, row.name).toMatch(/^(ROOM|FILE)_NOT_FOUND$/);
   }
-  for (const row of ELSEWHERE) await ask("bot", row, fixture.places.attic);
+  for (const row of CALLS_BY_ROLE) await ask("bot", row, fixture.places.attic);
 });

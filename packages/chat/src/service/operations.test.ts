@@ -3,7 +3,6 @@
 import {
   Consistency,
   LIMITS,
-  OPERATIONS,
   type OperationName,
   ParleyError,
   RegistrationMode,
@@ -13,7 +12,9 @@ import {
   RoomVisibility,
 } from "@parley/protocol";
 import { expect, test, vi } from "vitest";
+import { CALLS } from "../../test/samples/index.ts";
 import { COMPANY, FACTOR_SECRET } from "../../test/support/company.ts";
+import { PermissionFixture } from "../../test/support/permission-fixture.ts";
 import {
   quietLogger,
   seededRandom,
@@ -33,7 +34,7 @@ type Ask = <N extends OperationName>(
 const PASSWORD = "correct horse";
 const { ROOM_VISIBILITY_PUBLIC, ROOM_VISIBILITY_PRIVATE } = RoomVisibility;
 
-/** Uses every operation at least once; gives what each answered. */
+/** A team's story, in which calls build on each other. Gives what each operation answered. */
 async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   const answers = new Map<OperationName, unknown[]>();
   const say: Ask = async (who, name, request) => {
@@ -348,9 +349,23 @@ function timeless(value: unknown): unknown {
 }
 
 test("every operation gives the same over unary calls and over a session", async () => {
+  const answers = async (way: "unary" | "session") => {
+    const fixture = await PermissionFixture.build();
+    const all = [];
+    for (const call of CALLS) {
+      const who = "inRoom" in call ? "owner" : "root";
+      const request = call.request(fixture.places.square, who);
+      const { words } = await fixture.ask(who, call.name, request, way);
+      all.push({ name: call.name, answer: timeless(JSON.parse(words)) });
+    }
+    return all;
+  };
+  expect(await answers("session")).toEqual(await answers("unary"));
+});
+
+test("a whole story goes alike over unary calls and over sessions", async () => {
   const unary = await script(unaryAsk(await World.upgraded(COMPANY)));
   const session = await script(sessionAsk(await World.upgraded(COMPANY)));
-  expect([...unary.keys()].sort()).toEqual(Object.keys(OPERATIONS).sort());
   for (const [name, answers] of unary) {
     expect(timeless(session.get(name)), name).toEqual(timeless(answers));
   }

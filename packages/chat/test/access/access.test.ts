@@ -5,8 +5,8 @@ import { expect, test } from "vitest";
 import { IS_SOAK } from "../../../../tests/harness/soak.ts";
 import { raiseStateVersionCommand } from "../../src/commands.ts";
 import { STATE_VERSION, STATE_VERSION_0_3_0 } from "../../src/state-version.ts";
+import { SAMPLES } from "../samples/index.ts";
 import { Breach, type Company } from "./company.ts";
-import { EXEMPT } from "./exempt.ts";
 import { found, play, type Story, stories, storiesWithoutApps } from "./play.ts";
 import { STEPS } from "./steps/index.ts";
 import { works } from "./tries.ts";
@@ -92,8 +92,8 @@ test("the upgrade from 0.3.0 stops no sign-in, token, webhook or password", asyn
   await fc.assert(fc.asyncProperty(storiesWithoutApps, holds), { numRuns: STORIES / 10 });
 });
 
-test("every operation is a step of the stories, or is exempt for a reason", () => {
-  const exempt = Object.values(EXEMPT).flatMap((names) => names.trim().split(/\s+/));
-  const steps = Object.keys(STEPS).filter((name) => name in OPERATIONS);
-  expect([...steps, ...exempt].sort()).toEqual(Object.keys(OPERATIONS).sort());
+test("a write is a step of the stories if its sample says so", () => {
+  for (const [name, sample] of Object.entries(SAMPLES)) {
+    if ("story" in sample) expect(name in STEPS, name).toBe(sample.story === "step");
+  }
 });

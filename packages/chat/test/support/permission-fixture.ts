@@ -16,6 +16,11 @@ import { World } from "./server-world.ts";
 
 const { ROOM_VISIBILITY_PUBLIC, ROOM_VISIBILITY_PRIVATE, ROOM_VISIBILITY_DIRECT } = RoomVisibility;
 
+export const SECRET = "x".repeat(22);
+export const NEW_PASSWORD = "a new password";
+/** An id or a position that nothing has. */
+export const UNKNOWN = 999;
+
 export const FILE = {
   clientFileId: "f",
   name: "f",
@@ -107,10 +112,12 @@ export class PermissionFixture {
     who: string,
     name: N,
     request: Partial<RequestOf<N>>,
+    way: "unary" | "session" = "unary",
   ): Promise<Answer> {
     const world = await this.#untouched();
+    const call = (way === "unary" ? world.call : world.callInSession).bind(world);
     try {
-      const answer = await world.call(name, request, this.#tokens.get(who));
+      const answer = await call(name, request, this.#tokens.get(who) ?? "");
       this.#isChanged = OPERATIONS[name].kind === "write";
       return { outcome: "ok", words: JSON.stringify(answer) };
     } catch (cause) {

@@ -162,6 +162,17 @@ export class World {
     return this.clock.finish(this.start(name, request, token, options));
   }
 
+  /** The same call, in a session of its own. */
+  callInSession<N extends OperationName>(
+    name: N,
+    request: Partial<RequestOf<N>>,
+    token = "",
+  ): Promise<ResponseOf<N>> {
+    const client = this.connect();
+    client.hello({ token });
+    return client.call(name, request).finally(() => client.end());
+  }
+
   /** The error that a call fails with. */
   async failure(promise: Promise<unknown>): Promise<ParleyError> {
     try {
