@@ -1,19 +1,11 @@
 // A team with a room and a bot, and Slack's own clients, each pointed at the servers on loopback.
-import {
-  addBotToken,
-  type BotScope,
-  BotTokenKind,
-  newSecret,
-  ParleyClient,
-  SINCE_0_4_0,
-} from "@parley/client";
+import { addBotToken, type BotScope, BotTokenKind, newSecret, ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import type { Account, Ephemeral } from "@parley/protocol";
 import { readManifest } from "@parley/slack/manifest";
 import { App, type AppOptions, LogLevel } from "@slack/bolt";
 import { WebClient } from "@slack/web-api";
 import { onTestFinished } from "vitest";
-import { until } from "../harness/until.ts";
 
 const PASSWORD = "a long password";
 let bots = 0;
@@ -23,7 +15,6 @@ export async function signedUp(servers: readonly string[], username: string) {
   await client.start();
   await client.register({ username, password: PASSWORD });
   // A new cluster raises it a moment after it has a leader.
-  await until(() => client.stateVersion >= SINCE_0_4_0, "the newest state version");
   return client;
 }
 

@@ -1,8 +1,7 @@
 // A server in this process with an owner, and clients for it.
-import { ParleyClient, SINCE_0_3_0 } from "@parley/client";
+import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { startServer } from "./running-server.ts";
-import { until } from "./until.ts";
 
 export const PASSWORD = "correct horse";
 
@@ -16,7 +15,6 @@ export async function startCompany(yaml = "") {
     return client;
   };
   const [owner, visitor] = [await connect(), await connect()];
-  await until(() => owner.stateVersion >= SINCE_0_3_0, "the newest state version");
   await owner.register({ username: "boss", password: PASSWORD });
   return {
     server,

@@ -11,6 +11,7 @@ import {
   findControlPath,
 } from "../../apps/dev/src/control.ts";
 import { ParleyProcess } from "./command.ts";
+import { untilNewestStateVersion } from "./status.ts";
 import { LOOK_AGAIN_MS, until } from "./until.ts";
 
 /** Generous: the machines are slow at times. */
@@ -40,7 +41,7 @@ export class DevCluster {
     this.dir = dir;
   }
 
-  /** Waits for the "ready" line. `settings`: extra YAML sections. */
+  /** Waits until all features work. `settings`: extra YAML sections. */
   static async start(
     nodes: number,
     dir?: string,
@@ -157,7 +158,7 @@ export class DevCluster {
     rmSync(this.dir, { recursive: true, force: true });
   }
 
-  /** Runs `parley dev` with these flags, and waits for its "ready" line. */
+  /** Runs `parley dev` with these flags, until it is ready and has the newest state version. */
   async launch(...flags: readonly string[]): Promise<ParleyProcess> {
     const ready = Promise.withResolvers<void>();
     const supervisor = new ParleyProcess(["dev", "--data", this.dir, ...flags], {
@@ -174,6 +175,7 @@ export class DevCluster {
     });
     const timer = setTimeout(() => fail(`is not ready after ${START_MS_MAX} ms`), START_MS_MAX);
     await ready.promise.finally(() => clearTimeout(timer));
+    await untilNewestStateVersion(this.addresses);
     return supervisor;
   }
 }

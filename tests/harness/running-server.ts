@@ -2,10 +2,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { STATE_VERSION } from "@parley/chat/state-version";
 import { createLogger } from "@parley/server/logger";
 import { ParleyServer } from "../../apps/server/src/server.ts";
 import { parseConfig } from "../../packages/config/src/load.ts";
 import { freePort } from "./ports.ts";
+import { until } from "./until.ts";
 
 export interface RunningServer {
   /** Of the configuration and the data. */
@@ -20,7 +22,7 @@ export interface RunningServer {
   stop(): Promise<void>;
 }
 
-/** Resolves once it leads. `extra` is more YAML, and `prepare` adds files to its folder. */
+/** Resolves once all features work. `extra` is more YAML, and `prepare` adds files to its folder. */
 export async function startServer(
   extra = "",
   listenHost = "127.0.0.1",
@@ -42,6 +44,10 @@ export async function startServer(
   };
   const server = new ParleyServer({ config, self, logger, onFatal, isFirstStart: true });
   await server.start();
+  await until(
+    () => server.replica?.view().stateVersion === STATE_VERSION,
+    "the newest state version",
+  );
   return {
     folder,
     address: self.address,

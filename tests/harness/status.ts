@@ -1,5 +1,6 @@
 // Who leads, asked over the operators' API.
 import { Metadata } from "@grpc/grpc-js";
+import { STATE_VERSION } from "@parley/chat/state-version";
 import { channelSecurity, hostOf, type TlsOptions } from "@parley/client/grpc";
 import type { StateHashResponse, StatusResponse } from "@parley/protocol";
 import { ClusterClient } from "@parley/protocol/services";
@@ -19,6 +20,17 @@ export function statusOf(address: string, tls?: TlsOptions): Promise<StatusRespo
       resolve(error === null ? response : undefined);
     });
   });
+}
+
+/** A new cluster serves a moment before its state version rises, and until then refuses much. */
+export async function untilNewestStateVersion(
+  addresses: readonly string[],
+  tls?: TlsOptions,
+): Promise<void> {
+  for (const address of addresses) {
+    const isNewest = async () => (await statusOf(address, tls))?.stateVersion === STATE_VERSION;
+    await until(isNewest, `the newest state version at ${address}`);
+  }
 }
 
 /** The leader as the node at `address` sees it; 0 = none, or no majority, or no answer. */

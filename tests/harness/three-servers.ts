@@ -14,6 +14,7 @@ import { join } from "node:path";
 import { claimFreePorts, type PortClaim } from "../../apps/dev/src/ports.ts";
 import { parley, type Ran } from "./command.ts";
 import { ServerProcess } from "./server-process.ts";
+import { untilNewestStateVersion } from "./status.ts";
 import { until } from "./until.ts";
 
 export const IDS = [1, 2, 3] as const;
@@ -70,10 +71,11 @@ export class ThreeServers {
     this.servers[id].run(["--id", `${id}`, "--config", join(this.dir, "cluster.yaml")], { env });
   }
 
-  /** Starts these servers together, and waits until each is ready. */
+  /** Starts these servers together, and waits until all features work at each. */
   async startReady(ids: readonly Id[] = IDS): Promise<void> {
     await Promise.all(ids.map((id) => this.start(id)));
     for (const id of ids) await until(() => this.isReady(id), `node ${id} to be ready`);
+    await untilNewestStateVersion(ids.map((id) => this.grpc(id)));
   }
 
   async isReady(id: Id): Promise<boolean> {

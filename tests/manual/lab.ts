@@ -20,7 +20,7 @@ import { Crowd } from "../harness/crowd.ts";
 import { printed } from "../harness/pages.ts";
 import { programBefore, type Release } from "../harness/program-before.ts";
 import type { ServerProcess } from "../harness/server-process.ts";
-import { statusOf } from "../harness/status.ts";
+import { statusOf, untilNewestStateVersion } from "../harness/status.ts";
 import { until } from "../harness/until.ts";
 import { verify } from "../harness/verify.ts";
 import { quoted, ROOT, Shell, SYSTEM_PATH } from "../install/support/shell.ts";
@@ -145,6 +145,11 @@ export class Lab {
     );
     const block = printed("docs/operating/install.md", "Start three nodes");
     await this.own.run(release === undefined ? block : block.replace("cluster leader", "leader"));
+    if (release !== undefined) return;
+    await untilNewestStateVersion(
+      [1, 2, 3].map((n) => this.address(n)),
+      this.tls,
+    );
   }
 
   /** The operator's certificates, once the manual has made them. */

@@ -56,7 +56,6 @@ async function liveChat(context: TestContext) {
     return client;
   };
   const ann = await signIn();
-  await until(() => ann.stateVersion >= 23, "the newest state version");
   await own.run(`parley room create ops ${AT_ONE}; parley team link-previews on ${AT_ONE}`);
   const bot = JSON.parse(await own.run(`parley bot create deploy --room ops --json ${AT_ONE}`));
   const botId = (await ann.call("listBots")).bots[0]?.account?.id ?? 0;

@@ -7,7 +7,7 @@ import { HAS_SWIFT, Swift } from "../../../packages/backup/test/swift.ts";
 import { MAIL_PASSWORD, MailServer, WebServer } from "../../harness/outside.ts";
 import { CLIENT_SECRET, TestProvider } from "../../harness/provider.ts";
 import { JoiningServer } from "../../harness/server-process.ts";
-import { statusOf } from "../../harness/status.ts";
+import { statusOf, untilNewestStateVersion } from "../../harness/status.ts";
 import { IDS, type Id, ThreeServers } from "../../harness/three-servers.ts";
 import { until } from "../../harness/until.ts";
 
@@ -53,9 +53,9 @@ describe.runIf(HAS_SWIFT)("the health of what a cluster depends on", { tags: "sl
       apps: { allow_networks: ["127.0.0.1"] },
     });
     await Promise.all(IDS.map((id) => restart(id)));
+    await untilNewestStateVersion(IDS.map((id) => three.grpc(id)));
     owner = new ParleyClient({ servers: three.grpc(1), transport: grpcTransport() });
     await owner.start();
-    await until(() => owner.stateVersion >= 22, "the newest state version");
     await owner.register(OWNER);
   });
 

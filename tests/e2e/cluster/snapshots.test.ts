@@ -3,7 +3,6 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { STATE_VERSION } from "@parley/chat";
 import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { RoomVisibility } from "@parley/protocol";
@@ -173,10 +172,6 @@ describe("snapshots of the chat file", () => {
     });
     const roomId = room?.id ?? 0;
     const seq = (await editor.send(roomId, "helo")).message?.seq ?? 0;
-    await until(
-      async () => (await statusOf(running.node(1).grpc))?.stateVersion === STATE_VERSION,
-      "messages to be editable",
-    );
     await sameStateEverywhere(running);
     const sound = await parley(["verify", "--deep", "--server", servers]);
     expect(sound, sound.output).toMatchObject({ code: 0 });

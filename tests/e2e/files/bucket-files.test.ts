@@ -111,7 +111,6 @@ describe.skipIf(MINIO.problem)(
       });
       await client.start();
       await client.register({ username: "ann", password: "a long password" });
-      await until(() => client.stateVersion >= 22, "the newest state version");
       roomId = (await client.call("createRoom", { name: "lobby", visibility: 1 })).room?.id ?? 0;
     }
 

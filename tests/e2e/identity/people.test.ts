@@ -1,13 +1,11 @@
 // An office moves in, on three nodes with default settings. Everybody comes from one address.
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { STATE_VERSION } from "@parley/chat";
 import { inviteSecretIn, ParleyClient, passwordSecretIn } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { parley } from "../../harness/command.ts";
 import { DevCluster } from "../../harness/dev-cluster.ts";
-import { statusOf } from "../../harness/status.ts";
 import { until } from "../../harness/until.ts";
 
 const PEOPLE = 200;
@@ -46,8 +44,6 @@ function useLink(client: ParleyClient, link = "") {
 describe("people in bulk", { tags: "slow", timeout: 300_000 }, () => {
   beforeAll(async () => {
     cluster = await DevCluster.start(3);
-    const version = async () => (await statusOf(cluster.node(1).grpc))?.stateVersion;
-    await until(async () => (await version()) === STATE_VERSION, "the newest state version");
     expect(await command("register", "--username", "boss")).toMatchObject({ code: 0 });
   }, 300_000);
   afterEach(disconnect);

@@ -6,7 +6,6 @@ import {
   type ParleyClient,
   passwordPath,
   SINCE_0_3_0,
-  SINCE_0_4_0,
 } from "@parley/client";
 import { AccountRole, RoomVisibility } from "@parley/protocol";
 import { Command } from "commander";
@@ -26,7 +25,6 @@ let company: Company;
 beforeAll(async () => {
   process.env.PARLEY_MAIL_PASSWORD = MAIL_PASSWORD;
   company = await startCompany(`mail: ${JSON.stringify(await mail.start())}`);
-  await until(() => company.owner.stateVersion >= SINCE_0_4_0, "the newest state version");
 });
 afterAll(() => company.stop().then(() => mail.stop()));
 

@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
-import { SINCE_0_3_0 } from "@parley/protocol";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { parley } from "../../../../../tests/harness/command.ts";
 import { startServer } from "../../../../../tests/harness/running-server.ts";
@@ -29,7 +28,6 @@ async function ann() {
   });
   await client.start();
   await client.register({ username: "ann", password: PASSWORD });
-  await until(() => client.stateVersion >= SINCE_0_3_0, "the newest state version");
   const { room } = await client.call("createRoom", { name: "lobby", visibility: 1 });
   return { client, folder, address: server.address, roomId: room?.id ?? 0 };
 }
