@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
+import { SHARED_SECTIONS } from "../../packages/config/src/schema.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const MANUAL = globSync("docs/{reference/**/*,using/*}.md", { cwd: ROOT });
@@ -134,4 +135,10 @@ test.for([
   const wanted = ["README.md", ...pages];
   expect(wanted.filter((page) => !existsSync(join(folder, page)))).toEqual([]);
   expect(brokenLinksIn(folder)).toEqual([]);
+});
+
+test("the manual says what a joining server lacks without each shared setting", () => {
+  const page = readFileSync(join(ROOT, "docs/operating/grow.md"), "utf8");
+  const table = page.slice(page.indexOf("### What such a server lacks"));
+  expect(SHARED_SECTIONS.filter((name) => !table.includes(`\`${name}\``))).toEqual([]);
 });

@@ -160,7 +160,8 @@ const contact = written(
   "an address such as mailto:admin@example.org or https://example.org",
 );
 
-const entries = {
+/** They describe one machine, or can't change while the cluster runs. */
+const localEntries = {
   join: v.optional(
     about(
       v.pipe(
@@ -214,7 +215,89 @@ const entries = {
     ),
     key: about(text("a path"), "The node's private key.", "node-{id}.key in dir"),
   }),
+  timing: optionalSection({
+    tick_ms: about(milliseconds(1, 1_000), "The step of Raft's timers.", TUNING.tickMs),
+    heartbeat_ms: about(
+      milliseconds(1, 10_000),
+      "The time between a leader's heartbeats.",
+      `${TUNING.heartbeatTicks} ticks`,
+    ),
+    election_ms: about(
+      milliseconds(1, 60_000),
+      "A silent leader is replaced after one to two of these. It must be at least three heartbeats.",
+      TUNING.electionTicks * TUNING.tickMs,
+    ),
+  }),
+  autopilot: optionalSection({
+    dead_after_seconds: about(
+      seconds(1, 86_400),
+      "With an `autopilot` section, a spare learner replaces a voter that is dead for so long.",
+      AUTOPILOT_DEAD_SECONDS,
+    ),
+    min_voters: about(
+      whole(1, 64),
+      "The autopilot never leaves fewer voters.",
+      TUNING.autopilotVotersMin,
+    ),
+  }),
+  kubernetes: optionalSection({
+    stateful_set: about(
+      text("a name"),
+      "The members follow the pods of this StatefulSet and of NAME-replica. The chart sets it.",
+    ),
+  }),
+  sealing_secret_file: v.optional(
+    about(
+      text("a path"),
+      "A secret, the same on all nodes, without which second factors can't be read from a backup.",
+      "`PARLEY_SEALING_SECRET`, or none",
+    ),
+  ),
+  log: optionalSection({
+    level: about(oneOf(...LOG_LEVELS), "The least severe lines that are logged.", "info"),
+  }),
+};
+
+/** A cluster from `parley cluster init` keeps these for all its servers. */
+const sharedEntries = {
   https: v.optional(httpsSettings),
+  sign_on: v.optional(signOnSettings),
+  mail: v.optional(mailSettings),
+  files: v.optional(filesSettings),
+  backup: v.optional(backup),
+  push: optionalSection({
+    enabled: about(yesOrNo, "Whether push notifications are sent.", "true"),
+    contact: about(
+      contact,
+      "Where push services can reach the operator.",
+      "https:// and the first node's host name",
+    ),
+    allow_networks: about(networks, "Private networks that push addresses may lead into.", "none"),
+    timeout: about(
+      seconds(1, 300),
+      "How long a push service may take to answer.",
+      PUSH_TIMEOUT_SECONDS,
+    ),
+  }),
+  apps: optionalSection({
+    allow_networks: about(networks, "Private networks that request URLs may lead into.", "none"),
+  }),
+  link_previews: optionalSection({
+    allow_networks: about(networks, "Private networks whose pages get previews.", "none"),
+  }),
+  import: optionalSection({
+    file_host: about(
+      v.pipe(
+        text("a URL such as https://files.example.org"),
+        v.check(
+          (url) => /^https?:\/\//.test(url) && URL.canParse(url),
+          "expected a URL such as https://files.example.org",
+        ),
+      ),
+      "A mirror from which the page's import fetches files.",
+      "Slack's hosts",
+    ),
+  }),
   http: optionalSection({
     trusted_proxies: about(
       networks,
@@ -268,19 +351,6 @@ const entries = {
       TUNING.diskReserveBytes,
     ),
   }),
-  timing: optionalSection({
-    tick_ms: about(milliseconds(1, 1_000), "The step of Raft's timers.", TUNING.tickMs),
-    heartbeat_ms: about(
-      milliseconds(1, 10_000),
-      "The time between a leader's heartbeats.",
-      `${TUNING.heartbeatTicks} ticks`,
-    ),
-    election_ms: about(
-      milliseconds(1, 60_000),
-      "A silent leader is replaced after one to two of these. It must be at least three heartbeats.",
-      TUNING.electionTicks * TUNING.tickMs,
-    ),
-  }),
   compaction: optionalSection({
     log_entries_max: about(
       count,
@@ -309,35 +379,6 @@ const entries = {
       TUNING.copyIdleMs,
     ),
   }),
-  autopilot: optionalSection({
-    dead_after_seconds: about(
-      seconds(1, 86_400),
-      "With an `autopilot` section, a spare learner replaces a voter that is dead for so long.",
-      AUTOPILOT_DEAD_SECONDS,
-    ),
-    min_voters: about(
-      whole(1, 64),
-      "The autopilot never leaves fewer voters.",
-      TUNING.autopilotVotersMin,
-    ),
-  }),
-  kubernetes: optionalSection({
-    stateful_set: about(
-      text("a name"),
-      "The members follow the pods of this StatefulSet and of NAME-replica. The chart sets it.",
-    ),
-  }),
-  backup: v.optional(backup),
-  files: v.optional(filesSettings),
-  sign_on: v.optional(signOnSettings),
-  mail: v.optional(mailSettings),
-  sealing_secret_file: v.optional(
-    about(
-      text("a path"),
-      "A secret, the same on all nodes, without which second factors can't be read from a backup.",
-      "`PARLEY_SEALING_SECRET`, or none",
-    ),
-  ),
   accept_sealing_secret: v.optional(
     about(
       text("a fingerprint"),
@@ -345,43 +386,11 @@ const entries = {
       "none",
     ),
   ),
-  push: optionalSection({
-    enabled: about(yesOrNo, "Whether push notifications are sent.", "true"),
-    contact: about(
-      contact,
-      "Where push services can reach the operator.",
-      "https:// and the first node's host name",
-    ),
-    allow_networks: about(networks, "Private networks that push addresses may lead into.", "none"),
-    timeout: about(
-      seconds(1, 300),
-      "How long a push service may take to answer.",
-      PUSH_TIMEOUT_SECONDS,
-    ),
-  }),
-  apps: optionalSection({
-    allow_networks: about(networks, "Private networks that request URLs may lead into.", "none"),
-  }),
-  link_previews: optionalSection({
-    allow_networks: about(networks, "Private networks whose pages get previews.", "none"),
-  }),
-  import: optionalSection({
-    file_host: about(
-      v.pipe(
-        text("a URL such as https://files.example.org"),
-        v.check(
-          (url) => /^https?:\/\//.test(url) && URL.canParse(url),
-          "expected a URL such as https://files.example.org",
-        ),
-      ),
-      "A mirror from which the page's import fetches files.",
-      "Slack's hosts",
-    ),
-  }),
-  log: optionalSection({
-    level: about(oneOf(...LOG_LEVELS), "The least severe lines that are logged.", "info"),
-  }),
 };
+
+export const SHARED_SECTIONS: readonly string[] = Object.keys(sharedEntries);
+
+const entries = { ...localEntries, ...sharedEntries };
 
 const nodes = list(node, 1, "nodes, each with {id, host, port, db_path}");
 

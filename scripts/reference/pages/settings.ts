@@ -2,7 +2,7 @@
 
 import { notesOf } from "@parley/config/values";
 import type * as v from "valibot";
-import { fileSchema } from "../../../packages/config/src/schema.ts";
+import { fileSchema, SHARED_SECTIONS } from "../../../packages/config/src/schema.ts";
 import { code, type Page, table } from "../markdown.ts";
 
 type Schema = v.GenericSchema & { readonly wrapped?: Schema; readonly default?: unknown };
@@ -37,6 +37,9 @@ export const pages = (): Page[] => [
       "Only `nodes` is required, or `join` instead. Without a `backup` or an `autopilot` section, that feature is off.\n" +
         "A value above its cap is lowered to it, with a warning. Any other value outside its bounds stops the start.",
       table(["key", "takes", "default", "meaning"], rowsOf(fileSchema, "")),
+      "## Shared settings",
+      "A cluster from `parley cluster init` [keeps these sections](../operating/set-up.md#change-settings) for all its servers:",
+      SHARED_SECTIONS.map((name) => `- ${code(name)}`).join("\n"),
     ],
   },
 ];

@@ -7,14 +7,10 @@ import { pathIn } from "@parley/platform/paths";
 import { UsageError } from "@parley/platform/usage-error";
 import type { SettingsFile, SharedSettings } from "@parley/protocol";
 import { type Document, isMap, isScalar, parseDocument, visit } from "yaml";
+import { SHARED_SECTIONS } from "../schema.ts";
 import { decode } from "../source.ts";
 
 export const NO_SETTINGS: SharedSettings = { yaml: "", files: [] };
-/** The other sections describe one machine, or can't change while the cluster runs. */
-const SECTIONS =
-  "https sign_on mail files backup push apps link_previews import http limits compaction accept_sealing_secret".split(
-    " ",
-  );
 const FILE_BYTES_MAX = 32 * 1024;
 /** Named after its content, so that new settings never overwrite what the running ones use. */
 export const STORED_FILE = /^secrets\/[\da-f]{16}$/;
@@ -38,9 +34,13 @@ export function settingsDocument(yaml: string): Document {
   const { contents } = document;
   if (contents === null) return document;
   if (!isMap(contents)) throw new UsageError("The settings must be sections, such as `mail:`.");
-  const other = contents.items.map(({ key }) => String(key)).find((key) => !SECTIONS.includes(key));
+  const other = contents.items
+    .map(({ key }) => String(key))
+    .find((key) => !SHARED_SECTIONS.includes(key));
   if (other !== undefined)
-    throw new UsageError(`"${other}" is not a shared setting. Those are ${SECTIONS.join(", ")}.`);
+    throw new UsageError(
+      `"${other}" is not a shared setting. Those are ${SHARED_SECTIONS.join(", ")}.`,
+    );
   // The node's own file is appended to it.
   contents.flow = false;
   Object.assign(document.directives ?? {}, { docStart: null, docEnd: false });
