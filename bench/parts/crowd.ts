@@ -20,8 +20,8 @@ const COUNTED: readonly Figure[] = [
 
 export async function crowd(options: Options): Promise<Report> {
   const { program, against, people, peers, rounds } = options;
-  const sides = [await onParley("this", program, people)];
-  if (against !== undefined) sides.push(await onParley("the other", against, people));
+  const sides = [await onParley(against === undefined ? "Parley" : "after", program, people)];
+  if (against !== undefined) sides.push(await onParley("before", against, people));
   if (peers.includes("ejabberd")) sides.push(...onEjabberd(program, people));
   if (peers.includes("nats")) sides.push(onNats(program, people));
   const played = sides.map((side) => ({ side, all: [] as Figures[] }));

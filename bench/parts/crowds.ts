@@ -19,14 +19,14 @@ export async function crowds(options: Options): Promise<Report> {
   if (against === undefined) return { sections: {} };
   // Together they load the machine as one whole crowd does.
   const people = Math.ceil(options.people / 2);
-  const ours = await onParley("this", program, people);
-  const theirs = await onParley("the other", against, people);
+  const ours = await onParley("after", program, people);
+  const theirs = await onParley("before", against, people);
   const played: { our: number; their: number }[] = [];
   for (let round = 0; round < rounds; round += 1) {
     const order = round % 2 === 0 ? [ours, theirs] : [theirs, ours];
     const percents = await workTogether(order, windowMs);
     const [our = 0, their = 0] = [ours, theirs].map((side) => percents[order.indexOf(side)]);
-    console.error(`this ${our.toFixed(1)} %, the other ${their.toFixed(1)} %`);
+    console.error(`after ${our.toFixed(1)} %, before ${their.toFixed(1)} %`);
     played.push({ our, their });
   }
   const title = `${whole(people)} people each, median of ${rounds} (range)`;
@@ -36,7 +36,7 @@ export async function crowds(options: Options): Promise<Report> {
     whole(median(played.map(({ their }) => their))),
     spread(played.map(({ our, their }) => our / their)),
   ];
-  return { sections: { crowds: table([title, "this", "the other", "ratio"], [row]) } };
+  return { sections: { crowds: table([title, "after", "before", "ratio"], [row]) } };
 }
 
 /** What each side's servers use, in percent of a core. */

@@ -48,7 +48,7 @@ export async function versus({ program, against, rounds, windowMs }: Options): P
     }
     rows.push([name, spread(all.map(({ sends }) => sends)), spread(all.map(({ time }) => time))]);
   }
-  const title = `writers; this : the other, median of ${rounds} (range)`;
+  const title = `writers; after : before, median of ${rounds} (range)`;
   return { sections: { versus: table([title, "sends a second", "servers' time a send"], rows) } };
 }
 
