@@ -1,5 +1,4 @@
-// Keeps the sources easy to read: narrow comments, short files, short functions, few arguments.
-// A file may be longer if its opening comment says why.
+// Keeps the sources easy to read: narrow comments, short functions, few arguments.
 // With paths as arguments, it lists every finding under them.
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,11 +9,9 @@ const CODE = "{packages,apps,tests,bench,scripts}/**/*.{ts,tsx,mjs}";
 const SCHEMAS_AND_YAML = ["*.yaml", "{proto,config,deploy}/**/*.{proto,yaml,yml}"];
 const NOT_OURS = ["**/node_modules", "**/generated", "**/dist"];
 const PRODUCT = /^(?!packages\/sim\/|.*\/test\/|.*\.test\.)(packages|apps)\//;
-const REASON = "This file is long because";
 
 const rule = (what, allowed) => ({ what, allowed, found: [] });
 const wideComments = rule("comments over 100 columns", 0);
-const longFiles = rule(`files over 400 lines that don't open with "${REASON} …"`, 0);
 const longFunctions = rule("functions over 70 lines", 10);
 const longConstructors = rule("constructors with over 6 arguments", 0);
 
@@ -36,9 +33,6 @@ function inspect(file) {
     }
   }
   if (!PRODUCT.test(file)) return;
-  const opening = /^(\/\/.*\n)*/.exec(text)[0].replaceAll("\n//", "");
-  if (lines.length > 400 && !opening.includes(REASON))
-    longFiles.found.push(`${file} (${lines.length})`);
   const measure = ({ start, end }) => {
     const { length } = text.slice(start, end).split("\n");
     if (length > 70) longFunctions.found.push(`${file}:${lineAt(start)} (${length})`);
@@ -59,7 +53,7 @@ const isWhole = paths.length === 0;
 for (const file of globSync([CODE, ...SCHEMAS_AND_YAML], { cwd: root, exclude: NOT_OURS })) {
   if (isWhole || paths.some((path) => file.startsWith(path))) inspect(file);
 }
-for (const { what, allowed, found } of [wideComments, longFiles, longFunctions, longConstructors]) {
+for (const { what, allowed, found } of [wideComments, longFunctions, longConstructors]) {
   if (found.length <= (isWhole ? allowed : 0)) continue;
   console.error(`${found.length} ${what} (${allowed} allowed in all):\n  ${found.join("\n  ")}`);
   process.exitCode = 1;

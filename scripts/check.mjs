@@ -1,4 +1,4 @@
-// `npm run check`: format, lint, types, imports, sizes, texts, links and generated code, at once.
+// `npm run check`: format, lint, types, imports, shape, texts, links and generated code, at once.
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -16,7 +16,7 @@ const steps = [
   ["types of its worker", bin("tsc"), ["--noEmit", "-p", "apps/web/tsconfig.worker.json"]],
   ["layers", process.execPath, [join(root, "scripts/check-layers.mjs")]],
   ["circles", process.execPath, [join(root, "scripts/check-circles.mjs")]],
-  ["sizes", process.execPath, [join(root, "scripts/check-shape.mjs")]],
+  ["shape", process.execPath, [join(root, "scripts/check-shape.mjs")]],
   ["texts of the web app", bin("vitest"), ["run", "apps/web/src/text/literals.test.ts"]],
   ["links", bin("vitest"), ["run", "tests/contract/links.test.ts", "-t", "links work$"]],
   ["generated code", process.execPath, [join(root, "scripts/generate.mjs"), "--check"]],

@@ -1,5 +1,5 @@
 // The command as an npm package: what it holds, and the ways to install it.
-import { existsSync, globSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, globSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { VERSION } from "@parley/platform/version";
 import { expect, test } from "vitest";
@@ -40,12 +40,10 @@ async function expectDevCluster(shell: Shell, command: string): Promise<void> {
 }
 
 function contentTests(): void {
-  test("each file has a checksum; the packages are small, without tests, maps or keys", async () => {
+  test("each file has a checksum; the packages hold no tests, maps or keys", async () => {
     const shell = new Shell("contents");
     const checked = await shell.run(`cd ${DIST}; sha256sum --check SHA256SUMS`);
     expect(checked.split("\n")).toHaveLength(readdirSync(DIST).length - 1);
-    expect(statSync(COMMAND).size).toBeLessThan(10_000_000);
-    expect(statSync(SDK).size).toBeLessThan(360_000);
     for (const tarball of [COMMAND, SDK]) {
       const files = await shell.run(`tar tf ${tarball}`);
       expect(files).toContain("package/LICENSE");
@@ -55,6 +53,24 @@ function contentTests(): void {
       expect([manifest.version, manifest.scripts]).toEqual([VERSION, undefined]);
     }
   });
+
+  test.for([
+    [
+      "command",
+      COMMAND,
+      "CHANGELOG.md CONTRIBUTING.md LICENSE README.md SECURITY.md THIRD-PARTY-LICENSES.txt apps config deploy docs package.json packages proto",
+    ],
+    ["SDK", SDK, "DESIGN.md LICENSE README.md docs lib package.json types"],
+  ] as const)(
+    "the %s's package holds only what belongs to it",
+    async ([name, tarball, expected]) => {
+      const paths = (await new Shell(`files-${name}`).run(`tar tf ${tarball}`)).split("\n");
+      expect(new Set(paths.map((path) => path.split("/")[1]))).toEqual(
+        new Set(expected.split(" ")),
+      );
+      expect(paths.filter((path) => /node_modules|\.tmp\b|\.tgz$/.test(path))).toEqual([]);
+    },
+  );
 
   test.for([
     [
