@@ -1,135 +1,97 @@
-import { globSync, readFileSync } from "node:fs";
+// How each project of tests/harness/projects.ts runs.
+
+import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { defineConfig } from "vitest/config";
-import { LongestFirst } from "./tests/harness/file-order.ts";
+import { defineConfig, type ViteUserConfig } from "vitest/config";
+import { type Project, projectFor, TEST_FILES } from "./tests/harness/projects.ts";
+import { QuietReporter } from "./tests/harness/quiet-reporter.ts";
 
-const NODE_MODULES = "**/node_modules/**";
-/** They use real disks and sockets, and some start servers. */
-const ON_A_MACHINE = "packages/{backup,bucket,config,tls}/src/**/*.test.ts";
-const PROGRAMS = [
-  "apps/{command,dev,parley,server}/src/**/*.test.ts",
-  ON_A_MACHINE,
-  "tests/**/*.test.ts",
-];
-const BROWSER = "tests/browser/**/*.test.ts";
-/** They run whole simulated clusters, mostly in processes of their own. */
-const WORLDS = "packages/sim/test/{determinism,mutants,seeds}.test.ts";
-/** They change the environment of their process. */
-const PLATFORM = "packages/platform/src/**/*.test.ts";
-/** Two fill the machine on purpose. The third watches how long the page is busy. */
-const ALONE = [
-  "tests/e2e/cluster/busy-machine.test.ts",
-  "tests/e2e/identity/people.test.ts",
-  "tests/browser/far-too-much.test.ts",
-];
+type Options = NonNullable<ViteUserConfig["test"]>;
 
-const BRIEF_PROPERTIES = "tests/harness/brief-properties.ts";
-const WITH_BROWSER = {
+const ROOT = import.meta.dirname;
+const CORES = availableParallelism();
+
+// Threads load the sources anew in each test, which takes twice as long without a cache.
+process.env.NODE_COMPILE_CACHE ??= join(ROOT, "node_modules/.cache/parley-tests");
+
+const IN_MEMORY: Options = { maxWorkers: CORES };
+/** These tests spend about half of their time waiting. */
+const WITH_SERVERS: Options = { maxWorkers: 2 * CORES };
+const WITH_BROWSER: Options = {
+  maxWorkers: CORES + 1,
   globalSetup: "tests/browser/global-setup.ts",
-  // A page may have more to do than one moment has room for.
+  testTimeout: 300_000,
   expect: { poll: { timeout: 60_000 } },
   maxConcurrency: 3,
+  isolate: true,
 };
 
-// Storage threads load the sources anew in each test, which takes twice as long without a cache.
-process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, "node_modules/.cache/parley-tests");
+/** They run in this order. */
+const PROJECTS: Record<Project, Options> = {
+  unit: IN_MEMORY,
+  smoke: WITH_BROWSER,
+  long: IN_MEMORY,
+  integration: WITH_SERVERS,
+  e2e: WITH_SERVERS,
+  releases: { ...WITH_BROWSER, ...WITH_SERVERS },
+  browser: WITH_BROWSER,
+  alone: { ...WITH_BROWSER, maxWorkers: 1 },
+};
 
-function filesWhose(patterns: string[], isWanted: (source: string) => boolean): string[] {
-  const cwd = import.meta.dirname;
-  const files = globSync(patterns, { cwd, exclude: [NODE_MODULES] });
-  return files.filter((file) => isWanted(readFileSync(join(cwd, file), "utf8")));
+const read = (file: string): string => readFileSync(join(ROOT, file), "utf8");
+const hasRepetitions = (file: string): boolean =>
+  /from "(fast-check|.*\/soak\.ts)"/.test(read(file));
+
+/** Node's own loader is faster than Vite's, but knows neither JSX nor the page's assets. */
+function loaderFor(file: string): keyof typeof LOADERS {
+  if (read(file).includes("vi.mock(")) return "mocks";
+  return file.startsWith("apps/web/") ? "vite" : "node";
 }
 
-/** The soak leaves these out, because it would change nothing in them. */
-const hasNoRepetitions = (source: string) => !/from "(fast-check|.*\/soak\.ts)"/.test(source);
-const mocksNoModule = (source: string) => !source.includes("vi.mock(");
+const LOADERS = {
+  node: { experimental: { viteModuleRunner: false, nodeLoader: false } },
+  // Node warns whenever the page asks for its own `localStorage`.
+  vite: { execArgv: ["--no-experimental-webstorage"] },
+  // A mock would outlast its file in a shared process.
+  mocks: { isolate: true },
+} satisfies Record<string, Options>;
 
 export default defineConfig(({ mode }) => {
-  const exclude = [NODE_MODULES];
-  if (mode === "soak") {
-    process.env.PARLEY_SOAK = "1";
-    exclude.push(
-      ...filesWhose(["{apps,bench,packages,tests}/**/*.test.{ts,tsx}"], hasNoRepetitions),
-    );
-  }
-  // Loading the program anew would take longer than most tests do.
-  const sharing = filesWhose(PROGRAMS, mocksNoModule);
-  // A mock would outlast its file in a shared process.
-  const mocking = filesWhose(
-    ["packages/*/{src,test}/**/*.test.ts"],
-    (text) => !mocksNoModule(text),
-  );
+  if (mode === "soak") process.env.PARLEY_SOAK = "1";
+  const files = mode === "soak" ? TEST_FILES.filter(hasRepetitions) : TEST_FILES;
+  const projects = Object.entries(PROJECTS).flatMap(([name, options], groupOrder) => {
+    const own = files.filter((file) => projectFor(file) === name);
+    return [...Map.groupBy(own, loaderFor)].map(([loader, include]) => ({
+      test: {
+        ...options,
+        ...LOADERS[loader],
+        name: `${name}:${loader}`,
+        include,
+        sequence: { groupOrder },
+      },
+    }));
+  });
   return {
     test: {
+      projects,
+      reporters: [new QuietReporter()],
       tags: [
-        { name: "slow", description: "`npm test` has no time for it. `.ci/run` runs it." },
+        { name: "slow" },
         {
           name: "extra",
-          description:
-            "Slow, and needs containers, Kubernetes, conda-forge or a second browser. Only `npm run test:all` runs it.",
+          description: "Needs containers, Kubernetes, conda-forge or a second browser.",
         },
       ],
+      // Loading the program anew for each file would take longer than most tests do.
+      isolate: false,
+      setupFiles: ["tests/harness/seeded-properties.ts", "tests/harness/leave-no-trace.ts"],
       // Two noisy cores: bounds are generous, tests wait for conditions and never for a time.
       testTimeout: 120_000,
       hookTimeout: 120_000,
       expect: { poll: { timeout: 20_000 } },
-      // Tests with servers spend about half of their time waiting.
-      maxWorkers: 2 * availableParallelism(),
       // No test may count on another. The order is the same in every run.
-      sequence: { sequencer: LongestFirst, shuffle: { tests: true }, seed: 1 },
-      projects: [
-        {
-          test: {
-            name: "rules",
-            include: [
-              "packages/*/{src,test}/**/*.test.ts",
-              "apps/web/src/**/*.test.{ts,tsx}",
-              "bench/**/*.test.ts",
-              "scripts/languages/*.test.ts",
-            ],
-            exclude: [...exclude, WORLDS, PLATFORM, ON_A_MACHINE, ...mocking],
-            setupFiles: BRIEF_PROPERTIES,
-            // What all share is loaded once, which halves the processor time.
-            isolate: false,
-          },
-        },
-        {
-          test: {
-            name: "processes",
-            include: [...PROGRAMS, PLATFORM, WORLDS, ...mocking],
-            exclude: [...exclude, BROWSER, ...ALONE, ...sharing],
-            setupFiles: BRIEF_PROPERTIES,
-          },
-        },
-        {
-          test: {
-            name: "programs",
-            include: sharing,
-            exclude: [...exclude, BROWSER, ...ALONE],
-            setupFiles: [BRIEF_PROPERTIES, "tests/harness/leave-no-trace.ts"],
-            isolate: false,
-          },
-        },
-        {
-          test: {
-            ...WITH_BROWSER,
-            name: "browser",
-            include: [BROWSER],
-            exclude: [...exclude, ...ALONE],
-          },
-        },
-        {
-          test: {
-            ...WITH_BROWSER,
-            name: "alone",
-            include: ALONE,
-            exclude,
-            maxWorkers: 1,
-            sequence: { groupOrder: 1 },
-          },
-        },
-      ],
+      sequence: { shuffle: { tests: true }, seed: 1 },
     },
   };
 });

@@ -6,9 +6,7 @@ import { IDS, ThreeServers } from "../harness/three-servers.ts";
 import { until } from "../harness/until.ts";
 import { post, signedUp, withBot } from "./workspace.ts";
 
-test("without a leader a post gets 503 and is not stored; with a key it is stored once", {
-  tags: "slow",
-}, async () => {
+test("without a leader a post gets 503 and is not stored; with a key it is stored once", async () => {
   const three = await ThreeServers.prepare();
   onTestFinished(() => three.close());
   await three.startReady();
@@ -35,9 +33,7 @@ test("without a leader a post gets 503 and is not stored; with a key it is store
   expect((await history()).map(({ body }) => body)).toEqual(["once"]);
 });
 
-test("a streamed answer is whole, although its pieces go to all nodes and the leader dies", {
-  tags: "slow",
-}, async () => {
+test("a streamed answer is whole, although its pieces go to all nodes and the leader dies", async () => {
   const three = await ThreeServers.prepare();
   onTestFinished(() => three.close());
   await three.startReady();

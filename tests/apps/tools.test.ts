@@ -52,7 +52,7 @@ async function startGitea(folder: string) {
   };
 }
 
-describe("real tools", { tags: "slow" }, () => {
+describe("real tools", () => {
   let server: RunningServer;
   let ann: ParleyClient;
   beforeAll(async () => {

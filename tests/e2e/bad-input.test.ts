@@ -101,7 +101,7 @@ afterAll(async () => {
   await cluster?.destroy();
 });
 
-describe("a unary request", { tags: "slow" }, () => {
+describe("a unary request", () => {
   test("that is empty is told what it lacks", async () => {
     const wanted: readonly (readonly [string, number, string])[] = [
       ["Register", StatusCode.INVALID_ARGUMENT, "INVALID_ARGUMENT"],
@@ -200,9 +200,7 @@ describe("a unary request", { tags: "slow" }, () => {
     }
   });
 
-  test("with absurd numbers gets an answer that says so, in every numeric field", {
-    tags: "slow",
-  }, async () => {
+  test("with absurd numbers gets an answer that says so, in every numeric field", async () => {
     const beyondSafe = [2n ** 53n, 2n ** 63n, 2n ** 64n - 1n, -1n];
     const absurd = [...beyondSafe, 2n ** 53n - 1n, 2n ** 32n, 2n ** 31n, 99n];
     for (const { path, fields } of unaryMethods()) {
@@ -577,9 +575,7 @@ describe("a peer", () => {
     call.stream.destroy();
   });
 
-  test("that holds many refused or silent streams does not keep the real ones out", {
-    tags: "slow",
-  }, async () => {
+  test("that holds many refused or silent streams does not keep the real ones out", async () => {
     const stranger = new RawGrpc(cluster.node(1).grpc);
     let isHolding = true;
     let heard = 0;
@@ -668,9 +664,7 @@ function idleCrowd(port: number, count: number): { child: ChildProcess; lines: I
 }
 
 describe("many and slow", () => {
-  test("thousands of idle connections to one node: it serves, leads or follows as before", {
-    tags: "slow",
-  }, async () => {
+  test("thousands of idle connections to one node: it serves, leads or follows as before", async () => {
     const { child, lines } = idleCrowd(hostPort(1).port, IDLE_MAX);
     try {
       const [line] = (await once(lines, "line")) as [string];

@@ -51,7 +51,7 @@ test("runs, but never when a source has changed since", ({ onTestFinished }) => 
   expect(version()).toBe("of the sources");
 });
 
-test("`parley dev` builds a missing page", { tags: "slow" }, async ({ onTestFinished }) => {
+test("`parley dev` builds a missing page", async ({ onTestFinished }) => {
   const cwd = fs.mkdtempSync(join(tmpdir(), "parley-page-"));
   onTestFinished(() => fs.rmSync(cwd, { recursive: true, force: true }));
   const manual = ["docs", "CHANGELOG.md", "config", "deploy"];

@@ -7,9 +7,7 @@ import { freePort } from "../harness/ports.ts";
 import { ServerProcess } from "../harness/server-process.ts";
 import { until } from "../harness/until.ts";
 
-test("what it has compiled is kept once it serves", { tags: "slow" }, async ({
-  onTestFinished,
-}) => {
+test("what it has compiled is kept once it serves", async ({ onTestFinished }) => {
   const dir = mkdtempSync(join(tmpdir(), "parley-next-"));
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   const port = await freePort();

@@ -105,7 +105,7 @@ describe("buf curl, through reflection", { timeout: MANY_PROCESSES_MS_MAX }, () 
   });
 });
 
-describe("stock gRPC with the .proto files", { tags: "slow" }, () => {
+describe("stock gRPC with the .proto files", () => {
   /** Each node once, the leader among them. */
   const nodeIds = [1, 2, 3];
   let ann: Stranger;

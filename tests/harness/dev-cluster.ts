@@ -175,7 +175,11 @@ export class DevCluster {
     });
     const timer = setTimeout(() => fail(`is not ready after ${START_MS_MAX} ms`), START_MS_MAX);
     await ready.promise.finally(() => clearTimeout(timer));
-    await untilNewestStateVersion(this.addresses);
+    const ca = join(this.dir, "certs/ca.crt");
+    await untilNewestStateVersion(
+      this.addresses,
+      existsSync(ca) ? { ca: readFileSync(ca) } : undefined,
+    );
     return supervisor;
   }
 }

@@ -9,7 +9,7 @@ import { busyWorkspace, writeZip } from "../harness/slack-export.ts";
 import { canMount, IDS, type Id, ThreeServers } from "../harness/three-servers.ts";
 import { until } from "../harness/until.ts";
 
-const SLOW = { tags: "slow", timeout: 400_000 };
+const SLOW = { timeout: 400_000 };
 const COUNTS = { messages: 20_000, replies: 4_000, reactions: 4_000 };
 
 async function scene(hasSmallDisks = false) {

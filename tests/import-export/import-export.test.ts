@@ -10,8 +10,7 @@ import { seededRandom } from "../harness/seeded-random.ts";
 import { home, roomOf } from "./home.ts";
 import { LISTS, LONG, quirks, said, TOKEN, ts } from "./quirks.ts";
 
-const QUICK = { timeout: 180_000 };
-const SLOW = { ...QUICK, tags: "slow" };
+const SLOW = { timeout: 180_000 };
 const COUNTS = { people: 5, rooms: 10, messages: 29, replies: 3, reactions: 3 };
 
 /** `/away` leads to `other`. */
@@ -43,7 +42,7 @@ async function contents(client: ParleyClient, name: string) {
   );
 }
 
-test("an export with every known quirk arrives as it was", QUICK, async () => {
+test("an export with every known quirk arrives as it was", SLOW, async () => {
   const { ann, json, line, other, folder } = await quirky();
   const report = await json(line);
   expect(Object.entries(report).slice(-5)).toEqual(Object.entries(COUNTS));

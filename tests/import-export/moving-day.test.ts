@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { home, roomOf } from "./home.ts";
 import { said, ts } from "./quirks.ts";
 
-const SLOW = { timeout: 180_000, tags: "slow" };
+const SLOW = { timeout: 180_000 };
 const IMPORT = "import slack slack.zip --no-files";
 const members = ["UANN", "UBEN", "ULEE"];
 const person = (id: string, name: string, more = {}) => ({

@@ -132,7 +132,7 @@ async function viewsOf({ ann }: Home, people: readonly ParleyClient[]) {
   };
 }
 
-test.for(SEEDS)("PARLEY_SEED=%i", { timeout: 180_000, tags: "slow" }, async (seed) => {
+test.for(SEEDS)("PARLEY_SEED=%i", { timeout: 180_000 }, async (seed) => {
   const [from, to] = [await home(), await home()];
   const before = [from.ann];
   for (const name of NAMES.slice(0, 3)) before.push(await from.person(name));

@@ -17,7 +17,7 @@ test
   .skipIf(!SAMPLES || !COUNTER)
   .for([["houston-datavis"], ["viewer-sample"], ["racket-sample/first", "racket-sample/second"]])(
   "%s arrives whole",
-  { tags: "slow", timeout: 180_000 },
+  { timeout: 180_000 },
   async (names) => {
     const { json } = await home();
     const folders = names.map((name) => `${SAMPLES}/${name}`);

@@ -14,7 +14,6 @@ import { type ZipEntry, zipOf } from "../../packages/client/src/export/zip.ts";
 import { writeZip } from "../harness/slack-export.ts";
 
 const HAS_UNZIP = spawnSync("unzip", ["-v"]).status === 0;
-const SLOW = { tags: "slow" };
 const NOON = new Date(2026, 0, 31, 12, 30, 44).getTime();
 const MANY = 65_540;
 const ZEROS = new Uint8Array(2 ** 24);
@@ -41,36 +40,32 @@ async function* each(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
 
 const days = () => Array.from({ length: MANY }, (_, at) => [`room/${at}.json`, `[${at}]`] as const);
 
-test.skipIf(!HAS_UNZIP)(
-  "a zip of over 65,535 entries is valid, and is read whole",
-  SLOW,
-  async () => {
-    const path = join(folder, "many.zip");
-    const parts = [Buffer.from("Grü"), Buffer.from("ße")];
-    const entries: ZipEntry[] = [
-      ...days().map(([name, text]) => ({ name, text })),
-      { name: "__uploads/F1/Größe.txt", chunks: each(parts), sizeMax: 7 },
-      { name: "__uploads/F2/lost.txt", chunks: each([]), sizeMax: 7 },
-      { name: "channels.json", text: '["東"]' },
-    ];
-    await writeFile(path, await buffer(zipOf(entries, NOON)));
+test.skipIf(!HAS_UNZIP)("a zip of over 65,535 entries is valid, and is read whole", async () => {
+  const path = join(folder, "many.zip");
+  const parts = [Buffer.from("Grü"), Buffer.from("ße")];
+  const entries: ZipEntry[] = [
+    ...days().map(([name, text]) => ({ name, text })),
+    { name: "__uploads/F1/Größe.txt", chunks: each(parts), sizeMax: 7 },
+    { name: "__uploads/F2/lost.txt", chunks: each([]), sizeMax: 7 },
+    { name: "channels.json", text: '["東"]' },
+  ];
+  await writeFile(path, await buffer(zipOf(entries, NOON)));
 
-    expect(await unzip("-tq", path)).toContain("No errors detected");
-    expect(await unzip("-Zt", path)).toContain(`${entries.length} files`);
-    expect(await unzip("-ZT", path, "channels.json")).toMatch(/^-rw-rw-r--.* 20260131\.123044 /);
-    const found = await imported(path);
-    expect(found.map(({ path }) => path).join()).toBe(entries.map(({ name }) => name).join());
-    expect(await Promise.all(found.slice(-3).map(textOf))).toEqual(["Grüße", "", '["東"]']);
-  },
-);
+  expect(await unzip("-tq", path)).toContain("No errors detected");
+  expect(await unzip("-Zt", path)).toContain(`${entries.length} files`);
+  expect(await unzip("-ZT", path, "channels.json")).toMatch(/^-rw-rw-r--.* 20260131\.123044 /);
+  const found = await imported(path);
+  expect(found.map(({ path }) => path).join()).toBe(entries.map(({ name }) => name).join());
+  expect(await Promise.all(found.slice(-3).map(textOf))).toEqual(["Grüße", "", '["東"]']);
+});
 
-test("a zip whose count stops at 65,535, as 0.3.0 wrote it, is read whole", SLOW, async () => {
+test("a zip whose count stops at 65,535, as 0.3.0 wrote it, is read whole", async () => {
   const found = await imported(await writeZip(join(folder, "capped.zip"), days()));
   expect(found.length).toBe(MANY);
   expect(await textOf(found.at(-1))).toBe(`[${MANY - 1}]`);
 });
 
-test.skipIf(!HAS_UNZIP)("a file of over 4 GiB, and what follows it", SLOW, async () => {
+test.skipIf(!HAS_UNZIP)("a file of over 4 GiB, and what follows it", async () => {
   const [path, size] = [join(folder, "large.zip"), 257 * ZEROS.length];
   const entries: ZipEntry[] = [
     { name: "film", chunks: each(Array(257).fill(ZEROS)), sizeMax: size },

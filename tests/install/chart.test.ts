@@ -41,7 +41,7 @@ function rendered(...flags: string[]) {
 describe("the plain manifest", () => {
   const objects = objectsIn(read("deploy/kubernetes/parley.yaml"));
 
-  test("follows Kubernetes' schemas", { tags: "slow" }, async () => {
+  test("follows Kubernetes' schemas", async () => {
     for (const object of objects) {
       const { apiVersion, kind } = object;
       const { [kind]: Model } = await import(
@@ -88,7 +88,7 @@ test("the chart has the program's version, and the alert rules", () => {
   expect(read(`${CHART}/alerts.yml`), "npm run generate:manifest").toBe(read("deploy/alerts.yml"));
 });
 
-describe("with Helm", { tags: ["slow", "extra"] }, () => {
+describe("with Helm", { tags: "extra" }, () => {
   const problem = KUBERNETES.problem;
 
   test("the plain manifest is what the chart renders", ({ skip }) => {

@@ -123,7 +123,7 @@ async function behindRelays(spoil: (path: string, status: number, seen: number) 
   await startProxies(relayPorts);
 }
 
-describe.skipIf(missing("nginx", "caddy"))("behind nginx and Caddy", { tags: "slow" }, () => {
+describe.skipIf(missing("nginx", "caddy"))("behind nginx and Caddy", () => {
   beforeAll(async () => {
     ports = { nginx: await freePort(), caddy: await freePort(), grpc: await freePort() };
     origins = {

@@ -12,20 +12,16 @@ import { WORK } from "./support/shell.ts";
 import { systemdTests } from "./systemd.ts";
 import { toolTests } from "./tools.ts";
 
-describe.runIf(process.platform === "linux")(
-  "a release",
-  { tags: "slow", timeout: 900_000 },
-  () => {
-    beforeAll(makeRelease, 600_000);
-    afterAll(() => rmSync(WORK, { recursive: true, force: true }));
+describe.runIf(process.platform === "linux")("a release", { timeout: 900_000 }, () => {
+  beforeAll(makeRelease, 600_000);
+  afterAll(() => rmSync(WORK, { recursive: true, force: true }));
 
-    describe("from npm", npmTests);
-    describe("as an SDK", sdkTests);
-    describe("in the wrong place", badInputTests);
-    describe("behind a proxy", proxyTests);
-    describe("with a team's tools", toolTests);
-    describe("under systemd", { tags: "extra" }, systemdTests);
-    describe("in containers", { tags: "extra" }, containerTests);
-    describe("on Kubernetes", { tags: "extra" }, kubernetesTests);
-  },
-);
+  describe("from npm", npmTests);
+  describe("as an SDK", sdkTests);
+  describe("in the wrong place", badInputTests);
+  describe("behind a proxy", proxyTests);
+  describe("with a team's tools", toolTests);
+  describe("under systemd", { tags: "extra" }, systemdTests);
+  describe("in containers", { tags: "extra" }, containerTests);
+  describe("on Kubernetes", { tags: "extra" }, kubernetesTests);
+});

@@ -81,7 +81,6 @@ afterAll(() => rmSync(WORK, { recursive: true, force: true }));
 
 test.for([NGINX, CADDY])(
   "$program logs requests and failures, but no secret",
-  { tags: "slow" },
   async (example, { skip }) => {
     const problem = missing(example.program);
     skip(problem !== undefined, problem);

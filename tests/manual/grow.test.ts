@@ -8,7 +8,7 @@ import { ROOT } from "../install/support/shell.ts";
 import { Lab, untilWritten } from "./lab.ts";
 
 const PAGE = "docs/operating/grow.md";
-const SLOW = { tags: "slow", timeout: 600_000 };
+const SLOW = { timeout: 600_000 };
 
 test("P1–P5, P8: one server grows to three, and more join in each way", SLOW, async (context) => {
   const lab = new Lab(context);

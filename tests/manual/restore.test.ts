@@ -91,7 +91,7 @@ async function liveChat(context: TestContext) {
   return { lab, own, mail, app, swift, push, ann, bot, roomId, texts, signIn, onEach, restore };
 }
 
-describe.runIf(HAS_SWIFT)("the page on restoring", { tags: "slow", timeout: 600_000 }, () => {
+describe.runIf(HAS_SWIFT)("the page on restoring", { timeout: 600_000 }, () => {
   test("no id is given twice, and the flags end access and drop what is overdue", async (context) => {
     const { lab, own, mail, app, ann, bot, roomId, texts, signIn, restore } =
       await liveChat(context);

@@ -72,14 +72,14 @@ function unpacked(log: string): Uint8Array[][] {
   return hex.map((commands) => commands.map((one) => new Uint8Array(Buffer.from(one, "hex"))));
 }
 
-test.runIf(process.env.PARLEY_RECORD === "1")("what is not recorded yet is", () => {
+if (process.env.PARLEY_RECORD === "1") {
   for (const version of versions) {
     if (recorded[version] !== undefined) continue;
     const logs = logsOf(version);
     recorded[version] = { hash: hashAfter(logs), log: packed(logs) };
   }
   writeFileSync(FILE, `${JSON.stringify(recorded, undefined, 2)}\n`);
-});
+}
 
 test.each(versions)(
   "P3: the state after a log of state version %i is that of older programs",
@@ -88,7 +88,7 @@ test.each(versions)(
     const missing = `State version ${version} has no log in older-states.json yet. Once its commands are done: ${RECORD}`;
     if (known === undefined) throw new Error(missing);
     const differs = `Servers with this program and with an older one would have different states in a cluster of state version ${version}.
-Let what you changed begin with a new state version (packages/chat/src/state-version.ts; "Rolling upgrades" in docs/ARCHITECTURE.md).
+Let what you changed begin with a new state version (packages/chat/src/state-version.ts; "Rolling upgrades" in packages/chat/DESIGN.md).
 Only if no release has version ${version}: take its entry out of older-states.json, then ${RECORD}`;
     expect(hashAfter(unpacked(known.log)), differs).toBe(known.hash);
   },

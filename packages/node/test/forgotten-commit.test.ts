@@ -106,7 +106,7 @@ const CHANGES = [
   { what: "replacing one of three", voters: 3, change: () => replace(3, 4), survivors: [2, 4] },
 ];
 
-test.for(CHANGES)("a bare majority leads after $what", { tags: "slow" }, async (one) => {
+test.for(CHANGES)("a bare majority leads after $what", async (one) => {
   const { voters, change, survivors } = one;
   await boot(voters, Math.max(...survivors) > voters);
   // It is refused until the leader has heard how far the others are.
@@ -114,9 +114,7 @@ test.for(CHANGES)("a bare majority leads after $what", { tags: "slow" }, async (
   await expectLeaderAmong(survivors, voters);
 });
 
-test("the next leader completes a removal that nobody asks for any more", {
-  tags: "slow",
-}, async () => {
+test("the next leader completes a removal that nobody asks for any more", async () => {
   await boot(4);
   const first = Math.max(...(statusOf(1)?.members ?? []).map((one) => one.commitIndex)) + 1;
   cluster.network.tamper = (_, bytes) => {

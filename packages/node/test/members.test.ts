@@ -195,9 +195,7 @@ function call(id: number, operation: OperationName, request: Uint8Array, token =
 }
 
 describe("P8: growing", () => {
-  test("3 become 4 and 5 under load, whether a server is started or added first", {
-    tags: "slow",
-  }, async () => {
+  test("3 become 4 and 5 under load, whether a server is started or added first", async () => {
     await boot(3);
     const chatter = await Chatter.start();
     const started = cluster.start(4, [2]);
@@ -278,9 +276,7 @@ describe("P8: growing", () => {
     expect(await votersSeenBy(other)).toEqual([leader, other].sort());
   });
 
-  test("a second change while one runs is refused, and is done when it is asked again", {
-    tags: "slow",
-  }, async () => {
+  test("a second change while one runs is refused, and is done when it is asked again", async () => {
     await boot(5);
     const leader = await cluster.leader();
     const [one, other] = [1, 2, 3, 4, 5].filter((id) => id !== leader) as [number, number];
@@ -371,9 +367,7 @@ describe("another version of the program", () => {
     expect((await statusOf(1)).members).toHaveLength(3);
   });
 
-  test("a program that is too old for the state is neither added nor taken back with an empty disk", {
-    tags: "slow",
-  }, async () => {
+  test("a program that is too old for the state is neither added nor taken back with an empty disk", async () => {
     await boot(3);
     await until(
       async () => (await statusOf(1)).stateVersion === STATE_VERSION,
@@ -454,9 +448,7 @@ describe("P8: leaving", () => {
     await started;
   });
 
-  test("one of the first servers is added again with an empty disk, started as it was before", {
-    tags: "slow",
-  }, async () => {
+  test("one of the first servers is added again with an empty disk, started as it was before", async () => {
     await boot(3);
     const leader = await cluster.leader();
     const gone = leader === 3 ? 2 : 3;
@@ -504,9 +496,7 @@ describe("P8: leaving", () => {
     await chatter.stopAndCheck();
   });
 
-  test("P6: the leader dies when only it and the server that was replaced know that the change is complete", {
-    tags: "slow",
-  }, async () => {
+  test("P6: the leader dies when only it and the server that was replaced know that the change is complete", async () => {
     await boot(3);
     await Promise.all([cluster.start(4, [1, 2, 3]), add(3, 4, { learner: true })]);
     await until(
@@ -559,9 +549,7 @@ describe("what the leader does by itself", () => {
     return Object.fromEntries(members.map((member) => [member.id, member.role]));
   }
 
-  test("autopilot: a spare votes in the place of a voter that is dead for long, which is a spare when it is back", {
-    tags: "slow",
-  }, async () => {
+  test("autopilot: a spare votes in the place of a voter that is dead for long, which is a spare when it is back", async () => {
     await boot(3, { autopilotDeadMs: 1_500 });
     const chatter = await Chatter.start();
     const adding = add(1, 4, { learner: true });
@@ -587,9 +575,7 @@ describe("what the leader does by itself", () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  test("a server that joined goes by the cluster's settings: as the leader it replaces the dead, too", {
-    tags: "slow",
-  }, async () => {
+  test("a server that joined goes by the cluster's settings: as the leader it replaces the dead, too", async () => {
     await boot(3, { autopilotDeadMs: 1_500 });
     for (const [id, learner] of [
       [4, false],
@@ -604,9 +590,7 @@ describe("what the leader does by itself", () => {
     await until(async () => (await votersSeenBy(4)).join() === "2,3,4,5", "the spare to vote");
   });
 
-  test("P7: leadership goes to the preferred server, and back to it when it has caught up, unnoticed", {
-    tags: "slow",
-  }, async () => {
+  test("P7: leadership goes to the preferred server, and back to it when it has caught up, unnoticed", async () => {
     await boot(3, {}, 2);
     const chatter = await Chatter.start();
     await until(async () => (await cluster.leader()) === 2, "the preferred one to lead");
@@ -635,9 +619,7 @@ async function leaderOtherThan(others: readonly number[]): Promise<number> {
 }
 
 describe("P9: a wiped disk is a new server", () => {
-  test("two of five wiped one after the other under load: nothing is lost", {
-    tags: "slow",
-  }, async () => {
+  test("two of five wiped one after the other under load: nothing is lost", async () => {
     await boot(5);
     const chatter = await Chatter.start();
     const others: number[] = [];
@@ -664,9 +646,7 @@ describe("P9: a wiped disk is a new server", () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  test("one that knows nobody who is still there comes back all the same: it asks whoever calls it", {
-    tags: "slow",
-  }, async () => {
+  test("one that knows nobody who is still there comes back all the same: it asks whoever calls it", async () => {
     await boot(3);
     await Promise.all([cluster.start(4, [1]), add(1, 4)]);
     await Promise.all([cluster.start(5, [1]), add(1, 5)]);
@@ -688,9 +668,7 @@ describe("P9: a wiped disk is a new server", () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  test("all that the configuration names are wiped, and others have the cluster: no new one is made", {
-    tags: "slow",
-  }, async () => {
+  test("all that the configuration names are wiped, and others have the cluster: no new one is made", async () => {
     await boot(2);
     await Promise.all([cluster.start(3, [1]), add(1, 3)]);
     await until(async () => (await votersSeenBy(3)).length === 3, "three voters");
@@ -705,9 +683,7 @@ describe("P9: a wiped disk is a new server", () => {
     expect(cluster.nodes.get(2)?.services).toBeUndefined();
   });
 
-  test("all that the configuration names are wiped, and the cluster misses one of them: it is enough that this one is called", {
-    tags: "slow",
-  }, async () => {
+  test("all that the configuration names are wiped, and the cluster misses one of them: it is enough that this one is called", async () => {
     await boot(3);
     for (const id of [4, 5]) {
       await Promise.all([cluster.start(id, [1]), add(1, id)]);
@@ -737,9 +713,7 @@ describe("P9: a wiped disk is a new server", () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  test("a founder whose file lists it alone, and that others joined, comes back to them", {
-    tags: "slow",
-  }, async () => {
+  test("a founder whose file lists it alone, and that others joined, comes back to them", async () => {
     await boot(1);
     for (const id of [2, 3]) {
       await Promise.all([cluster.start(id, [1]), add(1, id)]);
@@ -795,9 +769,7 @@ describe("P9: a wiped disk is a new server", () => {
     await impostor.close();
   });
 
-  test("a majority wiped at once: no new cluster is invented, and it is said what happened", {
-    tags: "slow",
-  }, async () => {
+  test("a majority wiped at once: no new cluster is invented, and it is said what happened", async () => {
     await boot(3);
     await cluster.kill(1);
     await cluster.kill(2);

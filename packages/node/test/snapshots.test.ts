@@ -182,9 +182,7 @@ describe("a damaged log entry", () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  test("on a leader: the follower that needs it gets a snapshot instead", {
-    tags: "slow",
-  }, async () => {
+  test("on a leader: the follower that needs it gets a snapshot instead", async () => {
     // So small a cache that older entries are read from the disk.
     const tuning = { ...SHORT_LOG, logEntriesMax: 10_000, logCacheBytesMax: 2_000 };
     await boot(tuning);
@@ -242,9 +240,7 @@ describe("snapshots of the chat file", () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  test("pictures, statuses, saved messages, groups and former names come with a snapshot", {
-    tags: "slow",
-  }, async () => {
+  test("pictures, statuses, saved messages, groups and former names come with a snapshot", async () => {
     await boot();
     const isUpgraded = (id: number) =>
       (cluster.nodes.get(id)?.replica?.view().stateVersion ?? 0) >= STATE_VERSION_0_2_0;
@@ -280,7 +276,7 @@ describe("snapshots of the chat file", () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  test("the node restarts on the installed snapshot", { tags: "slow" }, async () => {
+  test("the node restarts on the installed snapshot", async () => {
     await boot();
     const { token, roomId, away, said } = await leaveBehind();
     await cluster.start(away);
@@ -319,9 +315,7 @@ describe("snapshots of the chat file", () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  test("P7: a leader that is elected anew while it sends a slow snapshot finishes the one that takes its place", {
-    tags: "slow",
-  }, async () => {
+  test("P7: a leader that is elected anew while it sends a slow snapshot finishes the one that takes its place", async () => {
     // A chunk takes longer than the pause before a snapshot is begun again.
     await boot({ ...SHORT_LOG, copyChunkBytes: 32 * 1024, copyBytesPerSecond: 48_000 });
     const { token, roomId, away, leader, said } = await leaveBehind();
@@ -398,9 +392,7 @@ describe("snapshots of the chat file", () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  test("P9: a leader of whose damaged chat file no snapshot can be made hands over and stops; started again, it fetches one", {
-    tags: "slow",
-  }, async () => {
+  test("P9: a leader of whose damaged chat file no snapshot can be made hands over and stops; started again, it fetches one", async () => {
     await boot();
     const { token, roomId, away, leader, said } = await leaveBehind();
     const damaged = cluster.disks.get(leader);
@@ -428,9 +420,7 @@ describe("snapshots of the chat file", () => {
     expect(cluster.fatal).toHaveLength(1);
   });
 
-  test("a damaged chat file is no reason to stop while nobody else could give a snapshot", {
-    tags: "slow",
-  }, async () => {
+  test("a damaged chat file is no reason to stop while nobody else could give a snapshot", async () => {
     await boot();
     const { token, roomId, away, leader, said } = await leaveBehind();
     const third = [1, 2, 3].find((id) => id !== away && id !== leader) ?? 0;

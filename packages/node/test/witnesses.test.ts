@@ -157,9 +157,7 @@ describe("witnesses", () => {
     expect(cluster.fatal).toEqual([]);
   });
 
-  test("P6: both up-to-date data nodes die at once; a witness brings the third up to date and hands over", {
-    tags: "slow",
-  }, async () => {
+  test("P6: both up-to-date data nodes die at once; a witness brings the third up to date and hands over", async () => {
     await boot();
     const writer = await signUp(1);
     await cluster.kill(3);
@@ -227,9 +225,7 @@ describe("witnesses", () => {
     }
   });
 
-  test("the logs are kept for a data node that is away, whatever the tuning; it comes back from a witness's", {
-    tags: "slow",
-  }, async () => {
+  test("the logs are kept for a data node that is away, whatever the tuning; it comes back from a witness's", async () => {
     await boot({ logEntriesMax: 20, logTailEntries: 5 });
     const writer = await signUp(1);
     // Before the kill: the floor stands still while a data node is away, and only 3 may know it.
@@ -260,9 +256,7 @@ describe("witnesses", () => {
     }
   });
 
-  test("P6: a witness far behind is brought up to where the logs begin, also when all have been down meanwhile", {
-    tags: "slow",
-  }, async () => {
+  test("P6: a witness far behind is brought up to where the logs begin, also when all have been down meanwhile", async () => {
     await boot({ logEntriesMax: 20, logTailEntries: 5 });
     const writer = await signUp(1);
     const behind = await killWhenQuiet(5);
@@ -316,9 +310,7 @@ describe("witnesses", () => {
     await expect.poll(() => writesWaitFor(follower)).toBeUndefined();
   });
 
-  test("P8, P9: a witness that joins late gets a snapshot that stops at the floor, and is as good as the others", {
-    tags: "slow",
-  }, async () => {
+  test("P8, P9: a witness that joins late gets a snapshot that stops at the floor, and is as good as the others", async () => {
     await boot({ logEntriesMax: 20, logTailEntries: 5 }, [6]);
     const writer = await signUp(1);
     for (let at = 0; at < 60; at += 1) await writer.send(1, `all have ${at}`);
@@ -362,9 +354,7 @@ describe("witnesses", () => {
     );
   });
 
-  test("a witness that has lost its membership, and whose log does not tell it, gets it from the leader", {
-    tags: "slow",
-  }, async () => {
+  test("a witness that has lost its membership, and whose log does not tell it, gets it from the leader", async () => {
     const disk = new MemoryLogDisk();
     await boot({ logEntriesMax: 20, logTailEntries: 5 }, [], (made) =>
       made.disks.set(4, { log: new MemoryLogStore(disk), chatDisk: new MemoryChatDisk() }),
@@ -411,9 +401,7 @@ describe("witnesses", () => {
     expect((await memberOf(leader, leader)).state).toBe(MemberState.MEMBER_STATE_LEADER);
   });
 
-  test("P9: a witness that lost its disk is taken back as a witness, and one under a data node's id is not", {
-    tags: "slow",
-  }, async () => {
+  test("P9: a witness that lost its disk is taken back as a witness, and one under a data node's id is not", async () => {
     await boot();
     const leader = await dataLeader();
     await cluster.kill(4);

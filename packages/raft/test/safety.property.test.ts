@@ -182,7 +182,7 @@ describe("any schedule", () => {
         recover(world);
         world.checkLogs();
       }),
-      { numRuns: 150, interruptAfterTimeLimit: 60_000 },
+      { numRuns: 150 },
     );
   }, 120_000);
 });

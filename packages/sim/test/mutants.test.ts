@@ -1,10 +1,6 @@
-// A test that cannot fail is a defect. Bugs are planted into running clusters, and the checkers
-// must find them: two here, all of them with `npm run soak` or `npm run sim:mutants`.
-import { availableParallelism } from "node:os";
 import { expect, test } from "vitest";
-import { IS_SOAK } from "../../../tests/harness/soak.ts";
-import { MUTANTS, mutantNamed } from "../src/mutants/catalogue.ts";
-import { hunt, verdictOf } from "../src/mutants/hunt.ts";
+import { MUTANTS } from "../src/mutants/catalogue.ts";
+import { verdictOf } from "../src/mutants/hunt.ts";
 import { checkFits, patched } from "../src/mutants/plant.ts";
 
 test("every planted bug still fits the sources", () => {
@@ -33,20 +29,3 @@ test("a bug is caught by the checkers that it names alone, and where its world p
   expect(verdictOf(mutant, undefined, undefined)).toBe("missed");
   expect(verdictOf(mutant, "P2 once", "liveness")).toBe("without it too");
 });
-
-// One that worlds come to, and one that only scenarios do. The soak has them among all.
-test.skipIf(IS_SOAK).each(["retry-applied-twice", "deposed-by-who-hears-nothing"])(
-  "%s is found",
-  async (name) => {
-    const { verdict } = await hunt(mutantNamed(name), 1, false);
-    expect(verdict).toBe("caught");
-  },
-);
-
-test.runIf(IS_SOAK).each(MUTANTS)(
-  "$name is found, and by nothing else",
-  { timeout: 3_600_000 },
-  async (mutant) => {
-    expect(await hunt(mutant, availableParallelism())).toMatchObject({ verdict: "caught" });
-  },
-);

@@ -56,7 +56,7 @@ async function usePasswordLink(text: string): Promise<void> {
   await (await clientOf(1)).call("usePasswordLink", { secret, newPassword: PASSWORD });
 }
 
-describe("a company's servers", { tags: "slow", timeout: 300_000 }, () => {
+describe("a company's servers", { timeout: 300_000 }, () => {
   beforeAll(async () => {
     [provider, smtpPort] = [new Glewlwyd(await freePort()), await freePort()];
     process.env.PARLEY_SIGN_ON_SECRET = CLIENT_SECRET;

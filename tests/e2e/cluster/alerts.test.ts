@@ -267,7 +267,7 @@ function expectStory(alerts: string, samples: object, firing: Record<string, str
   expect(status, output.join("")).toBe(0);
 }
 
-test.runIf(canRun)("restarts silence no alert about backups", { tags: ["slow"] }, () => {
+test.runIf(canRun)("restarts silence no alert about backups", () => {
   // Node 1 restarts at 20, fails again at 25, and succeeds at 30.
   const samples = {
     'parley_backup_failing{instance="1"}': "1x19 stale _x4 1x4 0x9",
@@ -282,7 +282,7 @@ test.runIf(canRun)("restarts silence no alert about backups", { tags: ["slow"] }
   expectStory("ParleyBackup.*", samples, firing);
 });
 
-test.runIf(canRun)("two healthy voters have no fault to spare", { tags: ["slow"] }, () => {
+test.runIf(canRun)("two healthy voters have no fault to spare", () => {
   // Member 3 becomes a learner at 10, and member 2 at 20.
   const voting = { 1: "1x29", 2: "1x19 0x9", 3: "1x9 0x19" };
   const series = Object.entries(voting).flatMap(([member, values]) => [
@@ -294,7 +294,7 @@ test.runIf(canRun)("two healthy voters have no fault to spare", { tags: ["slow"]
   expectStory(name, samples, { "9m": [], "16m": [name], "29m": [] });
 });
 
-test.runIf(canRun)("one node with an old HTTPS certificate is enough", { tags: ["slow"] }, () => {
+test.runIf(canRun)("one node with an old HTTPS certificate is enough", () => {
   // Ten days are left at 10. Node 1 has the new certificate at 20, and node 2 at 25.
   const [old, renewed] = [10 * 86_400 + 600, 90 * 86_400];
   const metric = "parley_https_certificate_expiry_timestamp_seconds";
@@ -306,7 +306,7 @@ test.runIf(canRun)("one node with an old HTTPS certificate is enough", { tags: [
   expectStory(HTTPS, samples, firing);
 });
 
-describe.runIf(canRun)("alerts (need root, prometheus and faketime)", { tags: ["slow"] }, () => {
+describe.runIf(canRun)("alerts (need root, prometheus and faketime)", () => {
   beforeAll(async () => {
     [lab, stranger] = [await TestAuthority.make(), await TestAuthority.make("elsewhere")];
     three = await ThreeServers.prepare(SETTINGS);

@@ -86,7 +86,6 @@ async function bringIn(joining: JoiningServer, ...flags: readonly string[]): Pro
 }
 
 test("preference, a witness that joins, and a spare for the dead", {
-  tags: "slow",
   timeout: 600_000,
 }, async () => {
   const lines = ["autopilot: {dead_after_seconds: 2}", "nodes:"];

@@ -93,10 +93,7 @@ describe(`kill -9 under load (PARLEY_SEED=${SEED})`, () => {
     await verify(crowd, [...cluster.addresses, address]);
   });
 
-  test("P1–P7: five nodes, one or two killed at a time", {
-    tags: "slow",
-    timeout: 600_000,
-  }, async () => {
+  test("P1–P7: five nodes, one or two killed at a time", { timeout: 600_000 }, async () => {
     cluster = await DevCluster.start(5);
     crowd = await Crowd.gather({
       servers: cluster.addresses,
@@ -108,7 +105,7 @@ describe(`kill -9 under load (PARLEY_SEED=${SEED})`, () => {
     await verifyAll();
   });
 
-  test("P1–P7: three nodes, one killed at a time", { tags: "slow", timeout: 300_000 }, async () => {
+  test("P1–P7: three nodes, one killed at a time", { timeout: 300_000 }, async () => {
     cluster = await DevCluster.start(3);
     crowd = await Crowd.gather({
       servers: cluster.addresses,
@@ -120,10 +117,7 @@ describe(`kill -9 under load (PARLEY_SEED=${SEED})`, () => {
     await verifyAll();
   });
 
-  test("everything is there after a full restart of all five", {
-    tags: "slow",
-    timeout: 300_000,
-  }, async () => {
+  test("everything is there after a full restart of all five", { timeout: 300_000 }, async () => {
     cluster = await DevCluster.start(5);
     crowd = await Crowd.gather({
       servers: cluster.addresses,

@@ -42,7 +42,7 @@ async function restart(id: Id, secrets: object = {}): Promise<void> {
   await until(() => three.isReady(id), `node ${id}`);
 }
 
-describe.runIf(HAS_SWIFT)("the health of what a cluster depends on", { tags: "slow" }, () => {
+describe.runIf(HAS_SWIFT)("the health of what a cluster depends on", () => {
   beforeAll(async () => {
     [provider, three] = [await TestProvider.start(), await ThreeServers.prepare()];
     provider.serve(`http://${three.http(1)}`);

@@ -8,7 +8,6 @@ import { Ann } from "../../harness/ann.ts";
 import { IDS, type Id, ThreeServers } from "../../harness/three-servers.ts";
 import { until } from "../../harness/until.ts";
 
-const SLOW = { tags: "slow" };
 const PATIENTLY = { timeout: 60_000 };
 
 async function cluster(ids: readonly Id[] = IDS) {
@@ -60,9 +59,7 @@ async function loseMessages(away: 1 | 2, keeper: 1 | 2) {
   return { ...running, early, lost, later: await ann.say("later", 3) };
 }
 
-test("a server that alone has acknowledged messages stops, says so, and saves them", {
-  tags: "slow",
-}, async () => {
+test("a server that alone has acknowledged messages stops, says so, and saves them", async () => {
   const { three, ann, said, allShow, early, lost, later } = await loseMessages(2, 1);
   await three.start(1);
   await said(1, "it has stopped serving, because the leader of term");
@@ -89,43 +86,39 @@ test("a server that alone has acknowledged messages stops, says so, and saves th
   await allShow([...early, ...later]);
 });
 
-test("so it does if it has the higher term, and the others go on", SLOW, async () => {
+test("so it does if it has the higher term, and the others go on", async () => {
   const { three, ann, said } = await loseMessages(1, 2);
   await three.start(2);
   await said(2, "it has stopped serving, because the leader of term");
   await ann.say("the others go on", 1);
 });
 
-test(
-  "a restored snapshot never votes, whoever leads and however often it starts",
-  SLOW,
-  async () => {
-    const { three, ann, said, allShow } = await cluster();
-    const early = await ann.say("early", 5);
-    const restore = three.snapshot(3);
-    const later = await ann.say("later", 20);
-    await allShow([...early, ...later]);
-    // Whoever stops in good order has stored what it saw.
-    for (const id of IDS) await three.servers[id].stop();
-    await restore();
-    await three.startReady([1, 2]);
-    await three.start(3);
-    await said(3, "but this node had");
-    await until(() => !three.servers[3].isRunning, "node 3 to end");
+test("a restored snapshot never votes, whoever leads and however often it starts", async () => {
+  const { three, ann, said, allShow } = await cluster();
+  const early = await ann.say("early", 5);
+  const restore = three.snapshot(3);
+  const later = await ann.say("later", 20);
+  await allShow([...early, ...later]);
+  // Whoever stops in good order has stored what it saw.
+  for (const id of IDS) await three.servers[id].stop();
+  await restore();
+  await three.startReady([1, 2]);
+  await three.start(3);
+  await said(3, "but this node had");
+  await until(() => !three.servers[3].isRunning, "node 3 to end");
 
-    for (const id of [1, 2] as const) await three.servers[id].kill();
-    three.servers[3].output.length = 0;
-    await three.start(3);
-    await said(3, "run `parley cluster rejoin --id 3");
-    await until(() => !three.servers[3].isRunning, "node 3 to end again");
-    const rejoin = () => three.run("rejoin --id 3 --config cluster.yaml --timeout 3");
-    expect((await rejoin()).stderr).toContain("Nothing was moved");
-    await three.startReady([1, 2]);
-    expect(await rejoin()).toMatchObject({ code: 0 });
-    await three.startReady([3]);
-    await allShow([...early, ...later]);
-  },
-);
+  for (const id of [1, 2] as const) await three.servers[id].kill();
+  three.servers[3].output.length = 0;
+  await three.start(3);
+  await said(3, "run `parley cluster rejoin --id 3");
+  await until(() => !three.servers[3].isRunning, "node 3 to end again");
+  const rejoin = () => three.run("rejoin --id 3 --config cluster.yaml --timeout 3");
+  expect((await rejoin()).stderr).toContain("Nothing was moved");
+  await three.startReady([1, 2]);
+  expect(await rejoin()).toMatchObject({ code: 0 });
+  await three.startReady([3]);
+  await allShow([...early, ...later]);
+});
 
 test("all servers repair damaged logs, from their own chat files or from each other", async () => {
   const { three, ann, allShow } = await cluster();
@@ -145,7 +138,7 @@ test("all servers repair damaged logs, from their own chat files or from each ot
   expect((await three.run("status")).stdout).toContain("n3 has repaired its files once");
 });
 
-test("a leader repairs a follower, whether it lost its log or a row", SLOW, async () => {
+test("a leader repairs a follower, whether it lost its log or a row", async () => {
   const { three, ann, said, allShow } = await cluster();
   const texts = await ann.say("message", 40);
   await allShow(texts);
@@ -169,7 +162,7 @@ test("a leader repairs a follower, whether it lost its log or a row", SLOW, asyn
   expect(three.servers[2].says("stopped serving")).toBe(false);
 });
 
-test("a server that began alone is repaired by those that came later", SLOW, async () => {
+test("a server that began alone is repaired by those that came later", async () => {
   const { three, ann, allShow } = await cluster([1]);
   const texts = await ann.say("message", 20);
   const token = readFileSync(`${dirname(three.dbPath(1))}/operator.token`, "utf8");
@@ -188,7 +181,7 @@ test("a server that began alone is repaired by those that came later", SLOW, asy
   await allShow([...texts, ...(await ann.say("later", 1))]);
 });
 
-test("a lone server repairs its files, and otherwise gives safe advice", SLOW, async () => {
+test("a lone server repairs its files, and otherwise gives safe advice", async () => {
   const { three, ann, said, allShow } = await cluster([1]);
   const dbPath = three.dbPath(1);
   const texts = await ann.say("message", 40);
@@ -211,7 +204,7 @@ test("a lone server repairs its files, and otherwise gives safe advice", SLOW, a
   await allShow(texts);
 });
 
-test("a disk that comes back late is told what to do", SLOW, async () => {
+test("a disk that comes back late is told what to do", async () => {
   const { three, ann, said, allShow } = await cluster();
   const texts = await ann.say("message", 5);
   await three.servers[3].stop();

@@ -46,7 +46,7 @@ test("an emptied server is not ready, and no other may stop, until it votes", as
   expect(await three.isReady(3)).toBe(true);
 });
 
-test("a setting that differs is reported until all servers agree", { tags: "slow" }, async () => {
+test("a setting that differs is reported until all servers agree", async () => {
   const { three } = await cluster();
   const status = async () => (await three.run("status")).stdout;
   three.configure({ push: { enabled: false } });
@@ -59,7 +59,7 @@ test("a setting that differs is reported until all servers agree", { tags: "slow
   await expect.poll(status, PATIENTLY).not.toContain("differs");
 });
 
-test("a server that once lost its disk follows a new public_url", { tags: "slow" }, async () => {
+test("a server that once lost its disk follows a new public_url", async () => {
   const { three } = await cluster();
   three.configure({}, () => ({ public_url: "https://old.example.org" }));
   for (const id of IDS) await three.startReady([id]);

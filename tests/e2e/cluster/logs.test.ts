@@ -17,7 +17,6 @@ import { until } from "../../harness/until.ts";
 
 const TEXT = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d (INFO |WARN |ERROR|FATAL) n\d \S/;
 const JSON_LINE = /^\{"level":"fatal","time":"[^"]+Z","node":1,"pid":\d+,"event":"fatal",/m;
-const SLOW = { tags: ["slow"] };
 
 const port = await freePort();
 const occupant = createServer().listen(port, "127.0.0.1");
@@ -40,20 +39,20 @@ test("logs are text at a terminal and JSON elsewhere", () => {
   expect(outputAt("pipe")).toMatch(JSON_LINE);
 });
 
-test("a port in use is named", SLOW, () => {
+test("a port in use is named", () => {
   expect(outputAt("pipe", "text")).toMatch(
     new RegExp(`FATAL .*127.0.0.1:${port}.* in use.*another port`),
   );
 });
 
-test("the variable chooses the format, the flag beats it, and a wrong one is refused", SLOW, () => {
+test("the variable chooses the format, the flag beats it, and a wrong one is refused", () => {
   expect(outputAt("terminal", "json")).toMatch(JSON_LINE);
   expect(outputAt("pipe", "json", "--log-format text")).toMatch(TEXT);
   expect(outputAt("pipe", "xml")).toContain("Set PARLEY_LOG_FORMAT to json or text.");
   expect(outputAt("pipe", "", "--log-format xml")).toContain("json, text");
 });
 
-test("an election, a lost node, its return and a full disk are sentences", SLOW, async (t) => {
+test("an election, a lost node, its return and a full disk are sentences", async (t) => {
   t.skip(!canMount, "mounting a tmpfs needs root");
   const three = await ThreeServers.prepare();
   onTestFinished(() => three.close());

@@ -20,7 +20,7 @@ const DELAY_MS = 50;
 const problem = await whyNoMachines();
 if (problem !== undefined) console.warn(`tests across machines are skipped: ${problem}`);
 
-describe.skipIf(problem !== undefined)("across machines", { tags: "slow" }, () => {
+describe.skipIf(problem !== undefined)("across machines", () => {
   let machines: Machines;
   let site: Site | undefined;
 

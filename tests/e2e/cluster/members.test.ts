@@ -64,7 +64,7 @@ function voters(status: StatusResponse | undefined): readonly number[] {
     .sort((a, b) => a - b);
 }
 
-describe("a cluster that grows and heals, under load", { tags: "slow" }, () => {
+describe("a cluster that grows and heals, under load", () => {
   test("P8: 3 → 4 → 5 servers, started or added first; then the leader is removed", {
     timeout: 400_000,
   }, async () => {

@@ -105,7 +105,6 @@ describe("without a majority", () => {
 
 describe("a leader that is stopped for 5 s", () => {
   test("P4, P7: another takes over, and the old one never answers a stale linearizable read", {
-    tags: "slow",
     timeout: 240_000,
   }, async () => {
     cluster = await DevCluster.start(3);

@@ -43,7 +43,7 @@ function start(id: number): ServerProcess {
   return server;
 }
 
-test("P6: a new cluster from one survivor's disk", { tags: "slow", timeout: 300_000 }, async () => {
+test("P6: a new cluster from one survivor's disk", { timeout: 300_000 }, async () => {
   const lines = ["nodes:"];
   for (let id = 1; id <= SIZE; id += 1) {
     const port = await freePort();

@@ -8,9 +8,7 @@ import { until } from "../../harness/until.ts";
 
 const LONG = { timeout: 60_000 };
 
-test("P9: a restored server takes no live one's place, and founds once all are restored", {
-  tags: ["slow"],
-}, async () => {
+test("P9: a restored server takes no live one's place, and founds once all are restored", async () => {
   const three = await ThreeServers.prepare();
   onTestFinished(() => three.close());
   await three.startReady();

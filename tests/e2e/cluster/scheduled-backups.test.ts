@@ -18,7 +18,7 @@ import { ServerProcess } from "../../harness/server-process.ts";
 import { statusOf } from "../../harness/status.ts";
 import { until } from "../../harness/until.ts";
 
-const SLOW = { tags: "slow", timeout: 300_000 };
+const SLOW = { timeout: 300_000 };
 const CAN_MOUNT = spawnSync("unshare", ["-rm", "true"]).status === 0;
 
 async function cluster(schedule: string) {

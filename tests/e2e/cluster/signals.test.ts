@@ -17,7 +17,6 @@ afterEach(async () => {
 });
 
 test("P1, P6: ticks reach 3 of 3, wait at 2 while one is dead, and the pill knows of the majority", {
-  tags: "slow",
   timeout: 240_000,
 }, async () => {
   cluster = await DevCluster.start(3);

@@ -76,7 +76,6 @@ async function oneLeftBehind(subscribers: number) {
 
 describe("snapshots of the chat file", () => {
   test("P1, P5, P7: a follower that the log can't catch up comes back under load, killed once on the way", {
-    tags: "slow",
     timeout: 300_000,
   }, async () => {
     const { running, talkers, leader, away } = await oneLeftBehind(2);
@@ -117,7 +116,6 @@ describe("snapshots of the chat file", () => {
   });
 
   test("P7, P9: a leader whose chat file is damaged can't give a snapshot: it hands over and stops, and comes back with another's", {
-    tags: "slow",
     timeout: 300_000,
   }, async () => {
     const { running, talkers, leader, away } = await oneLeftBehind(1);
@@ -154,7 +152,6 @@ describe("snapshots of the chat file", () => {
   });
 
   test("verify tells which node's tables are damaged, and that the nodes differ, with exit code 1", {
-    tags: "slow",
     timeout: 300_000,
   }, async () => {
     const running = await DevCluster.start(3);

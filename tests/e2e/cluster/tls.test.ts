@@ -125,9 +125,7 @@ describe("a cluster with certificates", () => {
     await expect(fetch(`http://${cluster.node(1).http}/livez`)).rejects.toThrow();
   });
 
-  it("a client that trusts another authority, or none, is told why by the SDK and the command", {
-    tags: "slow",
-  }, async () => {
+  it("a client that trusts another authority, or none, is told why by the SDK and the command", async () => {
     const client = await clientWith({ ca: other.ca });
     await until(
       () => client.state.problem.includes("the node's certificate is not trusted"),
@@ -236,23 +234,17 @@ describe("a node does not start", () => {
     }
   }
 
-  it("beyond loopback without certificates, and says what to do", {
-    tags: "slow",
-  }, async () => {
+  it("beyond loopback without certificates, and says what to do", async () => {
     const { code, stderr } = await start("10.255.255.1", undefined);
     expect([code, stderr]).toEqual([2, expect.stringMatching(/parley certs.*insecure: true/)]);
   });
 
-  it("while its clock is behind the certificate, but may be tried again", {
-    tags: "slow",
-  }, async () => {
+  it("while its clock is behind the certificate, but may be tried again", async () => {
     const { code, stdout } = await start("127.0.0.1", await TestAuthority.make("lab", NOT_YET));
     expect([code, stdout]).toEqual([1, expect.stringMatching(/the clock is probably behind/)]);
   });
 
-  it("with an expired certificate, or one of another authority", {
-    tags: "slow",
-  }, async () => {
+  it("with an expired certificate, or one of another authority", async () => {
     const expired = await start("127.0.0.1", lab, async (folder) => {
       writePair(folder, "node-1", await lab.sign("node", "1", { validity: EXPIRED }), true);
     });

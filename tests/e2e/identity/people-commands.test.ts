@@ -26,7 +26,7 @@ async function refused(line: string, code: number, why: string, by = server): Pr
   expect(ran, line).toMatchObject({ code, stdout: "", stderr: expect.stringContaining(why) });
 }
 
-describe("the command", { tags: "slow", timeout: 300_000 }, () => {
+describe("the command", { timeout: 300_000 }, () => {
   beforeAll(async () => {
     server = await LoneServer.create();
     await server.start();

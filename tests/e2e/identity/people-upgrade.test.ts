@@ -12,7 +12,7 @@ import { until } from "../../harness/until.ts";
 
 test.runIf(HAS_HISTORY)(
   "after an upgrade from 0.1.0, accounts can be managed once the last server is back",
-  { tags: "slow", timeout: 400_000 },
+  { timeout: 400_000 },
   async () => {
     const cwd = mkdtempSync(join(tmpdir(), "parley-people-"));
     const servers = [new ServerProcess(), new ServerProcess(), new ServerProcess()];

@@ -12,7 +12,7 @@ import {
 import { leaderOf } from "../../harness/status.ts";
 import { until } from "../../harness/until.ts";
 
-const SLOW = { tags: "slow", timeout: 300_000 };
+const SLOW = { timeout: 300_000 };
 const SIGN_IN_AGAIN = "Sign in again to get notifications.";
 
 /** Ann writes, and Bob is subscribed. */

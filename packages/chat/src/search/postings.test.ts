@@ -49,7 +49,7 @@ test("in any script, a text has all that is looked up for a phrase in it", () =>
       expect(lookups.some((lookup) => index(lookup).size === 1)).toBe(true);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 2_000, interruptAfterTimeLimit: 100_000 });
+  fc.assert(property, { seed: 1, numRuns: 2_000 });
   expect(matches).toBeGreaterThan(500);
 });
 

@@ -14,7 +14,7 @@ import * as messages from "./messages.ts";
 import * as notifications from "./notifications.ts";
 import type { ByRole, InRoom } from "./permissions.ts";
 import * as rooms from "./rooms.ts";
-import type { OperationSample, Samples } from "./sample.ts";
+import type { Call, Samples } from "./sample.ts";
 
 /** If the compiler misses a property here, add that sample to its subject's file. */
 export const SAMPLES: Samples = {
@@ -50,7 +50,8 @@ export type NamedCall = {
 
 export const CALLS: readonly NamedCall[] = (Object.keys(OPERATIONS) as OperationName[]).flatMap(
   (name) => {
-    const { calls }: OperationSample<object> = SAMPLES[name];
+    // The reference is first generated before a new operation has its sample.
+    const calls: readonly Call<object>[] = SAMPLES[name]?.calls ?? [];
     return calls.map((call) => ({ name, request: () => ({}), ...call }));
   },
 );

@@ -1,5 +1,5 @@
 // Rooms with all kinds of people, for permission tests. Each successful write is undone by
-// replaying the log into a fresh world.
+// starting a fresh world from a snapshot.
 import {
   AccountRole,
   BotScope,
@@ -92,7 +92,7 @@ export class PermissionFixture {
   readonly places: Readonly<Record<PlaceName, Place>>;
   /** Also of those whose sign-in does not count. */
   readonly #tokens: ReadonlyMap<string, string>;
-  readonly #log: readonly Uint8Array[];
+  readonly #snapshot: Uint8Array;
   #world: World;
   #isChanged = false;
   #seed = 0;
@@ -104,7 +104,7 @@ export class PermissionFixture {
   ) {
     this.#world = world;
     this.#tokens = tokens;
-    this.#log = [...world.log.commands];
+    this.#snapshot = world.log.snapshot();
     this.places = places;
   }
 
@@ -140,9 +140,7 @@ export class PermissionFixture {
     if (!this.#isChanged) return this.#world;
     // Another seed than the log's own, whose tokens are in use.
     this.#seed += 1;
-    const world = await World.start({ ...COMPANY, seed: this.#seed });
-    for (const command of this.#log) world.log.append(command);
-    await world.clock.until(() => world.log.appliedRevision === world.log.lastIndex);
+    const world = await World.start({ ...COMPANY, seed: this.#seed, snapshot: this.#snapshot });
     this.#isChanged = false;
     this.#world = world;
     return world;

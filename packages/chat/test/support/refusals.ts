@@ -1,4 +1,4 @@
-// Provokes the refusals that the permission fixture can't, for tests/contract/errors.test.ts.
+// Provokes the refusals that the permission fixture can't, for tests/contract/errors.long.test.ts.
 import { LIMITS, type OperationName, type RequestOf } from "@parley/protocol";
 import { World, type WorldOptions } from "./server-world.ts";
 

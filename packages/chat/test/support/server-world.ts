@@ -83,16 +83,19 @@ export interface WorldOptions
   /** Nodes that share tokens through one log need different ones. */
   readonly seed?: number;
   readonly fanOutLimits?: Partial<FanOutLimits>;
+  /** Of another world's log. */
+  readonly snapshot?: Uint8Array;
   readonly setupToken?: string;
   readonly inviteOnlyByDefault?: boolean;
 }
 
 export class World {
   readonly clock = new VirtualClock();
-  readonly log = new SingleLog(this.clock);
+  readonly log: SingleLog;
   readonly service: ChatService;
 
   constructor(options: WorldOptions = {}) {
+    this.log = new SingleLog(this.clock, options.snapshot);
     this.service = new ChatService({
       ...options,
       replica: this.log,

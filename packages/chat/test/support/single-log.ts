@@ -63,14 +63,18 @@ export class SingleLog implements Replica {
   #lastIndex = 0;
   #scheduled = false;
 
-  constructor(clock: VirtualClock) {
+  /** With a `snapshot`, it goes on from there. */
+  constructor(clock: VirtualClock, snapshot?: Uint8Array) {
     this.#clock = clock;
+    if (snapshot !== undefined) this.db.deserialize(snapshot);
     this.#machine = ChatMachine.open(this.db);
     this.#reader = new ChatReader(this.db);
     this.chatStore = {
       read: (query) => this.#read(query),
       stateHash: async (atIndex) => this.#machine.stateHash(atIndex),
     };
+    this.accessCache.load(this.#machine.accessSnapshot());
+    this.appliedRevision = this.#lastIndex = this.#machine.appliedIndex;
     // The first entry of a log is a leader's empty one.
     this.append(new Uint8Array());
   }
@@ -115,6 +119,11 @@ export class SingleLog implements Replica {
     this.#machine.commit();
     this.accessCache.load(this.#machine.accessSnapshot());
     this.appliedRevision = this.#lastIndex = index;
+  }
+
+  snapshot(): Uint8Array {
+    this.#machine.commit();
+    return this.db.serialize();
   }
 
   /** Brings the full-text index up to date. */

@@ -220,7 +220,18 @@ test("P2, P3: the quorum is back with 20 waiting in two tabs: 20 delivered, in o
   expect(stored.size).toBe(20);
 });
 
-test("a new tab shows what waits, and the messages that failed", async () => {
+test("a new tab shows the messages that failed", async () => {
+  const first = await openTab();
+  first.client.enqueue(1, "refused").committed.catch(() => {});
+  await until(() => kinds(first).includes("failed"));
+  const second = await openTab();
+  await until(() => second.client.outbox().length > 0);
+  expect(second.client.outbox()).toMatchObject([
+    { body: "refused", failure: { reason: "NOT_A_MEMBER" } },
+  ]);
+});
+
+test("a new tab shows what waits", async () => {
   const first = await openTab({ online: false });
   await first.client.enqueue(1, "waiting").stored;
   const second = await openTab({ online: false });

@@ -71,7 +71,7 @@ test("whatever a text holds, forwarding it calls nobody, and a comment below it 
   fc.assert(property, { seed: 35, numRuns: 1_000 });
 });
 
-test("P11: eight times the text takes about eight times as long", { tags: "slow" }, () => {
+test("P11: eight times the text takes about eight times as long", () => {
   const microseconds = (text: string, times: number) => {
     const before = process.threadCpuUsage();
     for (let round = 0; round < times; round += 1) proseOf(text);

@@ -18,6 +18,7 @@ import { writePair } from "./folder.ts";
 
 let folder = "";
 beforeEach(() => {
+  vi.spyOn(process.stdout, "write").mockReturnValue(true);
   folder = mkdtempSync(join(tmpdir(), "parley-certs-"));
   writeFileSync(
     join(folder, "config.yaml"),

@@ -90,7 +90,7 @@ test("random marks never lose or reorder a word, or make an unsafe link", () => 
   fc.assert(property, { seed: 19, numRuns: 2_000 });
 });
 
-test("P11: no repeated pattern stalls the parser", { tags: "slow" }, () => {
+test("P11: no repeated pattern stalls the parser", () => {
   const units = fc.string({ unit: fc.constantFrom(...PIECES), minLength: 1, maxLength: 4 });
   for (const unit of [...PIECES, "www.a)", ...fc.sample(units, { seed: 19, numRuns: 300 })]) {
     const before = process.threadCpuUsage();

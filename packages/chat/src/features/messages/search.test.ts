@@ -13,6 +13,7 @@ import {
 } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { IS_SOAK } from "../../../../../tests/harness/soak.ts";
 import { arbitraryCuts, arbitraryLog, asEntries, cut } from "../../../test/arbitrary-log.ts";
 import {
   blockCommand,
@@ -849,7 +850,7 @@ test("the same as a naive scan finds, for everybody, after any log, however far 
         expect(machine.recomputeHash()).toBe(machine.stateHash(0)?.hash);
       },
     ),
-    { numRuns: 60 },
+    { numRuns: IS_SOAK ? 60 : 15 },
   );
   expect(found).toBeGreaterThan(0);
 });

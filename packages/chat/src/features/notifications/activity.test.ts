@@ -315,9 +315,7 @@ test("mentions from before the upgrade are listed, and nothing new is stored bef
   expect(activityOf(world, bob).map(line)).toEqual(["1 mention: @bob old"]);
 });
 
-test("a send to 10,000 members costs what a send to two does, even if it names them all", {
-  tags: ["slow"],
-}, () => {
+test("a send to 10,000 members costs what a send to two does, even if it names them all", () => {
   const world = new World();
   world.upgrade();
   const [ann, bob] = [world.register("ann"), world.register("bob")];

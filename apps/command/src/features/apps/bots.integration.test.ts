@@ -1,0 +1,125 @@
+// Bots in the command and the terminal chat, against a real server and a real app.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { stripVTControlCharacters } from "node:util";
+import { hiddenCommands } from "@parley/client";
+import { App, LogLevel } from "@slack/bolt";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { modal } from "../../../../../tests/apps/ticket-app.ts";
+import { post, signedUp, teachDeploying } from "../../../../../tests/apps/workspace.ts";
+import { parley } from "../../../../../tests/harness/command.ts";
+import { startServer } from "../../../../../tests/harness/running-server.ts";
+import { until } from "../../../../../tests/harness/until.ts";
+import { allSlashCommands } from "../../chat.ts";
+import { Chat } from "../../terminal/chat.ts";
+
+/** Ann, who owns the instance and the room ops. */
+async function ann() {
+  const server = await startServer();
+  const client = await signedUp([server.address], "ann");
+  vi.stubEnv("XDG_STATE_HOME", server.folder);
+  onTestFinished(async () => {
+    await client.close();
+    await server.stop();
+    vi.unstubAllEnvs();
+  });
+  const { room } = await client.call("createRoom", { name: "ops", visibility: 1 });
+  const env = { XDG_STATE_HOME: server.folder, PARLEY_SERVER: server.address, NO_COLOR: "1" };
+  const run = async (line: string) => {
+    const options = { cwd: server.folder, env: { ...env, PARLEY_TOKEN: client.token } };
+    const { stdout, stderr } = await parley(line.split(" "), options);
+    return stdout + stderr;
+  };
+  return { client, run, folder: server.folder, address: server.address, roomId: room?.id ?? 0 };
+}
+
+test("a bot made by command answers a slash command and a click in the terminal", async () => {
+  const { client, run, address, roomId } = await ann();
+  const bot = JSON.parse(
+    await run("bots create ship --room ops --command deploy --command form --json"),
+  );
+  const app = new App({
+    token: bot.token,
+    appToken: bot.app_token,
+    socketMode: true,
+    logLevel: LogLevel.ERROR,
+    clientOptions: { slackApiUrl: bot.api_url },
+  });
+  teachDeploying(app);
+  app.command("/form", async ({ ack, client: web, body: { trigger_id } }) => {
+    await ack();
+    await web.views.open({ trigger_id, view: modal("form", "A form") });
+  });
+  await app.start();
+  onTestFinished(async () => void (await app.stop()));
+
+  const lines: string[] = [];
+  const print = (text: string) => void lines.push(stripVTControlCharacters(text));
+  const { revision: tokenRevision, clusterId } = client.state;
+  const signIn = { token: client.token, tokenRevision, clusterId, seenRevision: 0, tls: undefined };
+  const chat = new Chat(
+    { print, ring() {}, setStatus() {}, setPrompt() {}, close() {} },
+    { ...signIn, servers: [address], key: "ann", isOwn: false },
+    { commands: await allSlashCommands(), isPlain: false, tellsTyping: false },
+  );
+  const ended = chat.run();
+  const shows = (pattern: RegExp) => expect.poll(() => lines.join("\n")).toMatch(pattern);
+  await until(() => chat.open.id === roomId, "the room is open");
+  chat.enter("/deploy main");
+  await shows(/only you see this\): Looking at main/);
+  await shows(/\[1: Yes\]/);
+  chat.enter("/click 1 1");
+  await shows(/main deployed by @ann/);
+  expect(await post(bot.webhook_url, { text: "*Done* \u001b[2J" })).toBe("200 ok");
+  await shows(/#2 .*Done/);
+  chat.enter("/form");
+  await shows(/opened a form for you; fill it in at http:/);
+  chat.quit();
+  await ended;
+});
+
+test("the command adds, lists, revokes and deletes", async () => {
+  const { run } = await ann();
+  const { webhook_url: hook } = JSON.parse(await run("webhook ops Builds --json"));
+  expect(await post(hook, { text: "a" })).toBe("200 ok");
+  const [, name = ""] = /^(builds-\d+) /.exec(await run("webhooks ops")) ?? [];
+  expect(await run(`bots delete ${name}`)).toContain("was deleted");
+  expect(await post(hook, { text: "a" })).toBe("404 no_service");
+
+  const { api_url: api } = JSON.parse(await run("bots create ship --json"));
+  expect(await run("bots token ship --scopes wirte")).toContain('There is no scope "wirte"');
+  const { token } = JSON.parse(await run("bots token ship --scopes write --json"));
+  expect(await post(`${api}users.list`, { token })).toContain("missing_scope");
+  const [, id] = /(\d+) {2}token \(write\)/.exec(await run("bots")) ?? [];
+  await run(`bots revoke ${id}`);
+  expect(await post(`${api}auth.test`, { token })).toContain("invalid_auth");
+  expect(await run("bots update ship --request-url https://app.invalid/")).toContain("signing");
+  expect(await run("link-previews on")).toBe("Link previews are on.\n");
+});
+
+test("a manifest is shown first, and makes a bot only once it is allowed", async () => {
+  const { client, run, folder } = await ann();
+  const manifest = [
+    "display_information: {name: Status Page}",
+    "features: {slash_commands: [{command: /status, url: 'http://127.0.0.1:1/status'}]}",
+    "oauth_config: {scopes: {bot: [users:read.email, calls:write]}}",
+  ];
+  writeFileSync(join(folder, "app.yaml"), `\ufeff${manifest.join("\r\n")}`, "utf16le");
+  const shown = await run("bots create page --manifest app.yaml");
+  for (const words of ["email addresses", "lacks: calls:write", "/status is one of", "--yes"]) {
+    expect(shown).toContain(words);
+  }
+  expect((await client.call("listBots")).bots).toEqual([]);
+  expect(await run("bots create page --manifest app.yaml --yes")).toContain("Signing secret");
+  expect((await client.call("listBots")).bots).toMatchObject([
+    { account: { displayName: "Status Page" }, tokens: [{ scopes: [1, 5, 7] }, {}] },
+  ]);
+  expect(await run("bot update page --order strict")).toContain("Bot updated.");
+  expect(await run("bot list")).toMatch(/request URL .*status\n.*events: none\n.*strict order/);
+});
+
+test("every command of the terminal chat is known to hide a bot's", async () => {
+  const names = (await allSlashCommands()).map(({ name }) => name);
+  const commands = [...names, "deploy"].map((name) => ({ name, about: "" }));
+  expect(hiddenCommands(commands)).toEqual(names.map((name) => `/${name}`));
+});
