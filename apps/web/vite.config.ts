@@ -131,7 +131,7 @@ export default defineConfig({
             { name: "sign-in-page", test: /\/(?:sign-in-page|signed-out)\.tsx?$/ },
             // The late parts are all fetched after sign-in, so they are one chunk too.
             // What few people ever open stays out of it.
-            { name: "parts", test: /\/web\/src\/(?!.*\/on-demand\/).*(?:\.tsx|\/later\.ts)$/ },
+            { name: "parts", test: /\/web\/src\/(?!.*\/on-demand\/).*(?:\.tsx|\/deferred\.ts)$/ },
           ],
         },
         chunkFileNames: ({ facadeModuleId }) => {

@@ -22,7 +22,7 @@ export interface RunningServer {
   stop(): Promise<void>;
 }
 
-/** Resolves once all features work. `extra` is more YAML, and `prepare` adds files to its folder. */
+/** Resolves once all features work. `extra` is more YAML. `prepare` adds files to its folder. */
 export async function startServer(
   extra = "",
   listenHost = "127.0.0.1",

@@ -23,7 +23,7 @@ const changes = new Store();
 /** Call once, before the page is drawn. */
 export function installFeatures(all: readonly Feature[]): void {
   features = all;
-  for (const { onLoad, onChat, onType, later, ...additions } of all) {
+  for (const { onLoad, onChat, onType, deferred, ...additions } of all) {
     add(additions);
     onLoad?.();
   }
@@ -32,8 +32,8 @@ export function installFeatures(all: readonly Feature[]): void {
 export const installedFeatures = (): readonly Feature[] => features;
 
 /** Resolves once the lists are complete. It tries for as long as that takes. */
-export function loadLaterAdditions(): Promise<void> {
-  const load = () => Promise.all(features.flatMap(({ later }) => later?.() ?? []));
+export function loadDeferredAdditions(): Promise<void> {
+  const load = () => Promise.all(features.flatMap(({ deferred }) => deferred?.() ?? []));
   loading ??= retryImport(load).then((loaded) => {
     for (const { problems = {}, ...additions } of loaded.map((one) => one.additions)) {
       addProblemTexts(problems);
@@ -66,7 +66,7 @@ export function shortcutOf(name: "shortcuts" | "listShortcuts", event: KeyboardE
   return added(name).find(({ keys, matches }) => matches?.(event) ?? isPressed(event, keys));
 }
 
-/** Like `added`, and renders again when the later additions arrive. */
+/** Like `added`, and renders again when the deferred additions arrive. */
 export function useAdded<Name extends List>(name: Name): readonly Entries[Name][] {
   return useSyncExternalStore(changes.subscribe, () => added(name));
 }

@@ -19,10 +19,10 @@ export interface Feature extends Additions {
   /** Runs for each key that adds to a message. It must be cheap. */
   readonly onType?: (chat: Chat, roomId: number, threadRootSeq: number) => void;
   /** Loads what the first screen can do without. It is fetched right after sign-in. */
-  readonly later?: () => Promise<{ readonly additions: LaterAdditions }>;
+  readonly deferred?: () => Promise<{ readonly additions: DeferredAdditions }>;
 }
 
-export interface LaterAdditions extends Additions {
+export interface DeferredAdditions extends Additions {
   readonly problems?: ProblemTexts;
 }
 
@@ -83,6 +83,9 @@ export interface Entries {
   // A person's card.
   /** Each draws lines of the class `fact`, an icon and a text, or nothing. */
   personFacts: Part<{ accountId: number }>;
+
+  // The admins' console.
+  importScreen: Part<{ run: Run }>;
 
   // The composer.
   commands: Command;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { added, installFeatures, loadLaterAdditions } from "../core/additions.tsx";
+import { added, installFeatures, loadDeferredAdditions } from "../core/additions.tsx";
 import type { Entries, Feature } from "../core/feature.ts";
 import * as features from "./index.ts";
 
@@ -8,9 +8,9 @@ const all: Feature[] = Object.values(features).map((one) => ({ ...one, onLoad: (
 
 test("no two entries of a list share a rank, and no two commands a name", async () => {
   installFeatures(all);
-  await loadLaterAdditions();
-  const later = await Promise.all(all.flatMap((one) => one.later?.() ?? []));
-  const names = [...all, ...later.map(({ additions }) => additions)].flatMap(Object.keys);
+  await loadDeferredAdditions();
+  const deferred = await Promise.all(all.flatMap((one) => one.deferred?.() ?? []));
+  const names = [...all, ...deferred.map(({ additions }) => additions)].flatMap(Object.keys);
   for (const name of new Set(names)) {
     const ranks = added(name as keyof Entries).map(({ rank }) => rank);
     expect(ranks, name).toEqual([...new Set(ranks)].sort((one, other) => one - other));

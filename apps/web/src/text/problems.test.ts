@@ -13,8 +13,10 @@ const MESSAGE = "The words of a server.";
 const reasons = Object.keys(REASONS) as Reason[];
 const beyond = new Set<string>(BEYOND_THE_PAGE);
 
-const later = await Promise.all(Object.values(features).flatMap((one) => one.later?.() ?? []));
-const ofFeatures = later.flatMap(({ additions }) => additions.problems ?? []);
+const deferred = await Promise.all(
+  Object.values(features).flatMap((one) => one.deferred?.() ?? []),
+);
+const ofFeatures = deferred.flatMap(({ additions }) => additions.problems ?? []);
 
 beforeAll(async () => {
   await loadProblemTexts();

@@ -10,7 +10,7 @@ export type Exemption =
   | "setting"
   /** It only takes a way in away, or makes it harder. */
   | "closesAccess"
-  /** It needs a code from the factor that it removes; see features/identity/second-factor.test.ts. */
+  /** It needs a code from the factor that it removes; see second-factor.test.ts. */
   | "needsCode"
   /** It gives content to a sign-in, and ends with that. */
   | "endsWithSignIn"

@@ -46,7 +46,9 @@ export { LaterList } from "./messages/scheduled.ts";
 export { fileNamesOf, type SnippetPart, snippetOf } from "./messages/search.ts";
 export { searchLocalDays } from "./messages/search-days.ts";
 export { shorterSearch } from "./messages/shorter-search.ts";
+export { followedThread } from "./messages/threads.ts";
 export { type RoomTypist, Typists, typingText } from "./messages/typing.ts";
+export { addressedIn, mentionsAccount, unreadOf } from "./messages/unread.ts";
 export {
   ActivityList,
   type ActivityOptions,
@@ -68,5 +70,3 @@ export { type SeenMessage, SeenMessages } from "./notifications/seen.ts";
 export { bannedFrom, mayNotWrite } from "./rooms/moderation.ts";
 export { RoomEvents } from "./rooms/room-events.ts";
 export { type Arrangement, isClosed, OwnSidebar } from "./rooms/sidebar.ts";
-export { followedThread } from "./rooms/threads.ts";
-export { addressedIn, mentionsAccount, unreadOf } from "./rooms/unread.ts";

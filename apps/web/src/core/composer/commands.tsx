@@ -5,7 +5,7 @@ import { useChat } from "../../ui/chat-context.ts";
 import { useLoaded } from "../../ui/hooks.ts";
 import { Modal } from "../../ui/modal.tsx";
 import type { DialogProps } from "../../ui/open-dialog.ts";
-import { added, loadLaterAdditions, useAdded } from "../additions.tsx";
+import { added, loadDeferredAdditions, useAdded } from "../additions.tsx";
 import type { Command, CommandContext } from "../feature.ts";
 import { botCommandsIn } from "./bot-commands.ts";
 import type { Note } from "./draft.ts";
@@ -54,7 +54,7 @@ export function usageOf({ name, syntax }: Command): string {
 
 /** Rejects if the servers refuse it. A string is a message to send. */
 export async function runCommand(line: string, context: CommandContext): Promise<Note | string> {
-  await loadLaterAdditions();
+  await loadDeferredAdditions();
   const { word, name, rest } = typedCommand(line);
   const named = (all: readonly Command[]) => all.find((one) => one.name === name);
   const found =

@@ -1,5 +1,5 @@
 import type { Feature } from "../feature.ts";
 
 export const people: Feature = {
-  later: () => import("./later.tsx"),
+  deferred: () => import("./deferred.tsx"),
 };

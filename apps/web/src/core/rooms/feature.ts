@@ -1,3 +1,3 @@
 import type { Feature } from "../feature.ts";
 
-export const rooms: Feature = { later: () => import("./later.ts") };
+export const rooms: Feature = { deferred: () => import("./deferred.ts") };

@@ -7,5 +7,5 @@ const Direct = lazyPart(async () => (await import("./direct-view.tsx")).DirectVi
 export const sidebar: Feature = {
   onChat: sidebarOf,
   views: [{ rank: 5, name: "direct", View: Direct }],
-  later: () => import("./later.ts"),
+  deferred: () => import("./deferred.ts"),
 };

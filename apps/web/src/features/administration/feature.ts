@@ -1,6 +1,5 @@
 // The admins' console, and a room's rules.
 import type { Feature } from "../../core/feature.ts";
 import "./console.css";
-import "./slack-import.css";
 
-export const administration: Feature = { later: () => import("./later.tsx") };
+export const administration: Feature = { deferred: () => import("./deferred.tsx") };

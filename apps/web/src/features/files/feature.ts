@@ -5,5 +5,5 @@ import "./files.css";
 
 export const files: Feature = {
   attachments: [{ rank: 10, View: Attachments }],
-  later: () => import("./later.ts"),
+  deferred: () => import("./deferred.ts"),
 };

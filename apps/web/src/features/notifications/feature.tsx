@@ -13,7 +13,7 @@ const SignedOut = lazyPart(async () => (await import("./signed-out.ts")).SignedO
 export const notifications: Feature = {
   signedOut: [{ rank: 10, View: SignedOut }],
   roomButtons: [{ rank: 5, View: Bell }],
-  later: () => import("./later.ts"),
+  deferred: () => import("./deferred.ts"),
 };
 
 function Bell({ room }: { readonly room: Room }) {

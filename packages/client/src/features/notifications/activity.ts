@@ -18,8 +18,8 @@ import type { Clock } from "../../ports.ts";
 import type { EventFeed } from "../../views/event-feed.ts";
 import { type Observable, ObservableValue } from "../../views/observable.ts";
 import { Alarm } from "../../waiting.ts";
-import { followedThread } from "../rooms/threads.ts";
-import { mentionsAccount } from "../rooms/unread.ts";
+import { followedThread } from "../messages/threads.ts";
+import { mentionsAccount } from "../messages/unread.ts";
 
 export interface ActivityOptions {
   readonly client: ParleyClient;

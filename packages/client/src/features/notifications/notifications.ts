@@ -15,7 +15,7 @@ import {
 } from "@parley/protocol";
 import type { ParleyClient } from "../../client.ts";
 import { ObservableValue } from "../../views/observable.ts";
-import { followedThread } from "../rooms/threads.ts";
+import { followedThread } from "../messages/threads.ts";
 
 /** What one device has chosen. `mentions` leaves it to the account; see `defaultLevel`. */
 export type Notify = "none" | "mentions" | "all";

@@ -2,7 +2,7 @@
 import { LIMITS, type Room, type RoomMember } from "@parley/protocol";
 import type { ParleyClient } from "../../client.ts";
 import type { CallOptions } from "../../requests/calls.ts";
-import type { RoomRules } from "./room-rules.ts";
+import type { RoomRules } from "../shared/room-rule.ts";
 
 export const MODERATION: RoomRules = {
   roomWriting: (room, { forbidden, untilMs }) => ({

@@ -1,21 +1,10 @@
-// The features that keep something in a cached room, and the shape in which they say how.
+// The features that keep something in a cached room.
 import type { Event, Room } from "@parley/protocol";
+import { THREADS } from "../messages/threads.ts";
+import { UNREAD } from "../messages/unread.ts";
+import type { Change, RoomRules, Rule } from "../shared/room-rule.ts";
 import { MODERATION } from "./moderation.ts";
 import { ROOM_PREFERENCES } from "./room-preferences.ts";
-import { THREADS } from "./threads.ts";
-import { UNREAD } from "./unread.ts";
-
-type Change = NonNullable<Event["event"]>;
-
-/**
- * For each kind of event that matters to a feature, the room after it. A rule is pure, and returns
- * the same room if nothing changes. It sees the room before the cache has applied the event itself.
- */
-export type RoomRules = {
-  readonly [One in Change as One["$case"]]?: Rule<One["value"]>;
-};
-
-type Rule<Value> = (room: Room, value: Value, accountId: number) => Room;
 
 const FEATURES: readonly RoomRules[] = [MODERATION, ROOM_PREFERENCES, THREADS, UNREAD];
 

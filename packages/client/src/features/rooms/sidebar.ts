@@ -3,7 +3,7 @@ import { type Room, SINCE_0_3_0, type Sidebar } from "@parley/protocol";
 import type { ParleyClient } from "../../client.ts";
 import type { EventFeed } from "../../views/event-feed.ts";
 import { ObservableValue } from "../../views/observable.ts";
-import { unreadOf } from "./unread.ts";
+import { unreadOf } from "../messages/unread.ts";
 
 /** Whether the room is a closed conversation. A newer message or an unread one brings it back. */
 export function isClosed(room: Room, { closed }: Pick<Sidebar, "closed">): boolean {

@@ -1,13 +1,13 @@
 // The admins' console. Each screen has an address, and loads its data when it is opened.
 
 import type { FC } from "react";
+import { Added } from "../../../core/additions.tsx";
 import { useIsUpgraded } from "../../../releases/0.2.0.ts";
 import { useIsSurelyUpgraded } from "../../../releases/0.3.0.ts";
 import type { HelpPath } from "../../../text/problem-help.ts";
 import { useAdministers, useClient, useOwnAccount } from "../../../ui/chat-context.ts";
 import { HelpLink } from "../../../ui/help.tsx";
 import type { Run } from "../../../ui/hooks.ts";
-import { partOnDemand } from "../../../ui/lazy.tsx";
 import { Status } from "../../../ui/parts.tsx";
 import { useRoute } from "../../../ui/route.ts";
 import { toast, toastProblem } from "../../../ui/toast.tsx";
@@ -23,9 +23,7 @@ import { Integrations, Storage, TeamSettings } from "./settings.tsx";
 import { SignInSettings } from "./sign-in-settings.tsx";
 import { t } from "./texts.ts";
 
-const SlackImport = partOnDemand(
-  async () => (await import("./slack-import/screen.tsx")).SlackImportScreen,
-);
+const Import: FC<ScreenProps> = ({ run }) => <Added to="importScreen" run={run} />;
 
 interface Screen {
   /** Its address below `/admin`. */
@@ -94,7 +92,7 @@ const allScreens = (): readonly Screen[] => [
   {
     name: "import",
     title: t("console.import"),
-    View: SlackImport,
+    View: Import,
     help: "/help/administering/import-from-slack#in-the-page",
   },
   {

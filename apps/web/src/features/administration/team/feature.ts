@@ -1,4 +1,4 @@
 // The team's name and logo, and the call button.
 import type { Feature } from "../../../core/feature.ts";
 
-export const team: Feature = { later: () => import("./later.tsx") };
+export const team: Feature = { deferred: () => import("./deferred.tsx") };

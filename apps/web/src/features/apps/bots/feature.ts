@@ -5,5 +5,5 @@ import "./bots.css";
 
 export const bots: Feature = {
   onChat: ephemeralsOf,
-  later: () => import("./later.tsx"),
+  deferred: () => import("./deferred.tsx"),
 };

@@ -2,4 +2,4 @@
 import type { Feature } from "../../../core/feature.ts";
 import "./entry.css";
 
-export const appViews: Feature = { later: () => import("./later.tsx") };
+export const appViews: Feature = { deferred: () => import("./deferred.tsx") };

@@ -3,5 +3,5 @@ import type { Feature } from "../../../core/feature.ts";
 import "./own-picture.css";
 
 export const ownPicture: Feature = {
-  later: () => import("./later.tsx"),
+  deferred: () => import("./deferred.tsx"),
 };

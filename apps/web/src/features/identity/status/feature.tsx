@@ -14,7 +14,7 @@ const SetStatus = lazyPart(async () => (await import("./status-dialog.tsx")).Sta
 
 export const status: Feature = {
   underOwnName: [{ rank: 10, View: OwnStatus }],
-  later: () => import("./later.ts"),
+  deferred: () => import("./deferred.ts"),
 };
 
 function OwnStatus() {

@@ -3,5 +3,5 @@ import type { Feature } from "../../../core/feature.ts";
 import "./forward.css";
 
 export const forward: Feature = {
-  later: () => import("./later.tsx"),
+  deferred: () => import("./deferred.tsx"),
 };

@@ -2,5 +2,5 @@
 import type { Feature } from "../../../core/feature.ts";
 
 export const leftovers: Feature = {
-  later: () => import("./later.ts"),
+  deferred: () => import("./deferred.ts"),
 };

@@ -2,4 +2,4 @@
 import type { Feature } from "../../../core/feature.ts";
 import "./link-previews.css";
 
-export const linkPreviews: Feature = { later: () => import("./later.tsx") };
+export const linkPreviews: Feature = { deferred: () => import("./deferred.tsx") };

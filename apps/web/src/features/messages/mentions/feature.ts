@@ -3,4 +3,4 @@ import type { Feature } from "../../../core/feature.ts";
 import { unreachedOf } from "./state.ts";
 import "./mentions.css";
 
-export const mentions: Feature = { onChat: unreachedOf, later: () => import("./later.tsx") };
+export const mentions: Feature = { onChat: unreachedOf, deferred: () => import("./deferred.tsx") };

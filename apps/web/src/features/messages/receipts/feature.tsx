@@ -16,7 +16,7 @@ export const receipts: Feature = {
   onChat: readersOf,
   overMessages: [{ rank: 20, View: WatchReaders }],
   afterMessage: [{ rank: 10, View: Receipt }],
-  later: () => import("./later.tsx"),
+  deferred: () => import("./deferred.tsx"),
 };
 
 /** Draws nothing. Rows come and go, so the list as a whole asks for the room's readers. */

@@ -11,7 +11,7 @@ import "./saved.css";
 export const saved: Feature = {
   onChat: savedOf,
   messageMarks: [{ rank: 20, View: SavedMark }],
-  later: () => import("./later.tsx"),
+  deferred: () => import("./deferred.tsx"),
 };
 
 function SavedMark({ message }: { readonly message: Message }) {

@@ -7,5 +7,5 @@ const Later = lazyPart(async () => (await import("./scheduled-view.tsx")).LaterV
 
 export const schedule: Feature = {
   views: [{ rank: 50, name: "later", View: Later }],
-  later: () => import("./later.tsx"),
+  deferred: () => import("./deferred.tsx"),
 };

@@ -28,7 +28,7 @@ export const search: Feature = {
       },
     },
   ],
-  later: () => import("./later.ts"),
+  deferred: () => import("./deferred.ts"),
 };
 
 function SearchButton() {

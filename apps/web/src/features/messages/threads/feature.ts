@@ -29,5 +29,5 @@ export const threads: Feature = {
       run: ({ roomId, seq }) => goTo(roomId, 0, seq),
     },
   ],
-  later: () => import("./later.tsx"),
+  deferred: () => import("./deferred.tsx"),
 };

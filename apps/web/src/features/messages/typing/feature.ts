@@ -10,5 +10,5 @@ export const typing: Feature = {
     if (tellsTyping()) client.typing(roomId, threadRootSeq);
   },
   underMessages: [{ rank: 10, View: TypingLine }],
-  later: () => import("./later.tsx"),
+  deferred: () => import("./deferred.tsx"),
 };

@@ -13,7 +13,7 @@ const Badge = lazyPart(async () => (await import("./badge.tsx")).Badge);
 export const inbox: Feature = {
   views: FILTERS.map((name, at) => ({ rank: 20 + at, name, View: Inbox, isList: true })),
   sidebarEntries: [{ rank: 20, barRank: 10, View: InboxEntry }],
-  later: () => import("./later.ts"),
+  deferred: () => import("./deferred.ts"),
 };
 
 function InboxEntry() {

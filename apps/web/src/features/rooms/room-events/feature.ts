@@ -2,4 +2,4 @@
 import type { Feature } from "../../../core/feature.ts";
 import "./room-events.css";
 
-export const roomEvents: Feature = { later: () => import("./later.tsx") };
+export const roomEvents: Feature = { deferred: () => import("./deferred.tsx") };

@@ -4,5 +4,5 @@ import { followColours } from "./colours.ts";
 
 export const theme: Feature = {
   onLoad: followColours,
-  later: () => import("./later.tsx"),
+  deferred: () => import("./deferred.tsx"),
 };

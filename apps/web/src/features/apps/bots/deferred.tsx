@@ -1,0 +1,45 @@
+import type { Room } from "@parley/client/browser";
+import type { DeferredAdditions } from "../../../core/feature.ts";
+import { useAuthority } from "../../../core/rooms/authority.ts";
+import { useIsSurelyUpgraded } from "../../../releases/0.2.0.ts";
+import { isRoomAdmin } from "../../../ui/format.ts";
+import { partOnDemand } from "../../../ui/lazy.tsx";
+import { MenuEntry } from "../../../ui/menu-entry.tsx";
+import { useOpenDialog } from "../../../ui/open-dialog.ts";
+import { Button } from "../../../ui/parts.tsx";
+import { retryImport } from "../../../ui/retry-import.ts";
+import { EphemeralList } from "./ephemerals.tsx";
+import { t } from "./texts.ts";
+
+const InstallView = partOnDemand(async () => (await import("./on-demand/install.tsx")).InstallView);
+
+export const additions: DeferredAdditions = {
+  views: [{ rank: 96, name: "oauth", View: InstallView }],
+  underMessages: [{ rank: 3, View: EphemeralList }],
+  roomMenu: [{ rank: 35, View: WebhooksItem }],
+  settings: [{ rank: 150, group: "administration", View: BotsButton }],
+};
+
+/** Few people manage bots, so nobody else fetches this. */
+const dialogs = () => retryImport(() => import("./on-demand/dialogs.tsx"));
+
+function WebhooksItem({ room }: { readonly room: Room }) {
+  const open = useOpenDialog();
+  const show = async () => open((await dialogs()).WebhooksDialog, { isOfRoom: true });
+  const authority = useAuthority(room);
+  const isOffered = useIsSurelyUpgraded() && isRoomAdmin(authority);
+  return isOffered && <MenuEntry icon="link" label={t("bots.webhooks")} onSelect={show} />;
+}
+
+function BotsButton() {
+  const open = useOpenDialog();
+  const show = async () => open((await dialogs()).BotsDialog);
+  return (
+    useIsSurelyUpgraded() && (
+      <div className="toggle">
+        <span className="spacer">{t("bots.what")}</span>
+        <Button label={t("bots.manage")} onClick={show} />
+      </div>
+    )
+  );
+}

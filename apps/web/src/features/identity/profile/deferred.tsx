@@ -1,0 +1,136 @@
+import { LIMITS, ownTimeZone, timeIn } from "@parley/client/browser";
+import { LANGUAGES } from "@parley/languages";
+import { useState } from "react";
+import { browserLanguage, chooseLanguage } from "../../../chat/language.ts";
+import type { DeferredAdditions, SettingProps } from "../../../core/feature.ts";
+import { useIsSurelyUpgraded } from "../../../releases/0.2.0.ts";
+import { useIsSurelyUpgraded as useKeepsLanguage } from "../../../releases/0.3.0.ts";
+import { locale } from "../../../text/locale.ts";
+import { serverNowMs, useChat } from "../../../ui/chat-context.ts";
+import { Choice, Field, Form, Switch } from "../../../ui/form.tsx";
+import { plainName } from "../../../ui/format.ts";
+import { useLoaded, useRenderAfter } from "../../../ui/hooks.ts";
+import { Icon } from "../../../ui/icon.tsx";
+import { Unsaved, useTyped } from "../../../ui/typed.tsx";
+import { t } from "./texts.ts";
+
+export const additions: DeferredAdditions = {
+  background: [{ rank: 75, View: FollowAccount }],
+  personFacts: [{ rank: 10, View: Facts }],
+  settings: [
+    { rank: 25, group: "profile", View: JobTitle },
+    { rank: 29, group: "profile", View: LanguageChoice },
+    { rank: 83, group: "privacy", View: LocalTime },
+  ],
+};
+
+const MINUTE_MS = 60_000;
+const BRIEFCASE = { name: "briefcase", outline: "M4 8h16v11H4zM9 8V5h6v3M4 13h16" };
+
+/** Without an id, one's own. There are none while some server is older. */
+function useDetails(accountId = 0) {
+  const { client } = useChat();
+  const isOffered = useIsSurelyUpgraded();
+  const load = async () =>
+    isOffered ? client.call("getProfileDetails", { accountId }) : undefined;
+  return useLoaded(load, isOffered && accountId);
+}
+
+/** The zone, and the language of emails, are those of the browser that was last opened. */
+function FollowAccount() {
+  const { client } = useChat();
+  const { value: own } = useDetails();
+  const hasLanguages = useKeepsLanguage();
+  const [timeZone, language] = [ownTimeZone(), browserLanguage()];
+  const news = own && {
+    ...(!own.timeHidden && own.timeZone !== timeZone && { timeZone }),
+    ...(hasLanguages && own.browserLanguage !== language && { browserLanguage: language }),
+  };
+  const due = Object.keys(news ?? {}).join();
+  useLoaded(async () => due && client.call("setProfileDetails", news), due);
+  const chosen = own && hasLanguages ? (own.language ?? "") : undefined;
+  useLoaded(async () => chosen !== undefined && chooseLanguage(chosen), chosen);
+  return null;
+}
+
+function LanguageChoice({ run }: SettingProps) {
+  const { client } = useChat();
+  const { value: own, reload } = useDetails();
+  const choose = (language: string) =>
+    run(async () => {
+      await client.call("setProfileDetails", { language });
+      await reload();
+      await chooseLanguage(language).catch(() => {
+        throw Object.assign(new Error(t("profile.languageFailed")), { reason: "language" });
+      });
+    });
+  const automatic = t("profile.automatic", { language: LANGUAGES[browserLanguage()] });
+  if (!useKeepsLanguage() || own === undefined) return null;
+  return (
+    <Choice
+      label={t("profile.language")}
+      value={own.language ?? ""}
+      options={[["", automatic], ...Object.entries(LANGUAGES)]}
+      onChange={choose}
+    />
+  );
+}
+
+function Facts({ accountId }: { readonly accountId: number }) {
+  const { jobTitle = "", timeZone = "" } = useDetails(accountId).value ?? {};
+  const nowMs = serverNowMs(useChat());
+  const time = timeIn(timeZone, nowMs, locale.tag);
+  useRenderAfter(MINUTE_MS - (nowMs % MINUTE_MS));
+  return (
+    <>
+      {jobTitle !== "" && (
+        <p className="fact">
+          <Icon name={BRIEFCASE} /> <bdi>{plainName(jobTitle)}</bdi>
+        </p>
+      )}
+      {time !== "" && (
+        <p className="fact">
+          <Icon name="clock" /> <span>{t("profile.time", { time })}</span>
+        </p>
+      )}
+    </>
+  );
+}
+
+function JobTitle({ run }: SettingProps) {
+  const { client } = useChat();
+  const { value: own, reload } = useDetails();
+  const title = useTyped("job-title", own?.jobTitle ?? "");
+  const save = async () => {
+    await client.call("setProfileDetails", { jobTitle: title.field.value });
+    await reload();
+    title.forget();
+  };
+  if (own === undefined) return null;
+  return (
+    <Form className="line" onSubmit={() => run(save, t("profile.jobChanged"))}>
+      <Field label={t("profile.job")} maxLength={LIMITS.jobTitleBytesMax} {...title.field} />
+      <Unsaved texts={[title]} />
+    </Form>
+  );
+}
+
+function LocalTime({ run }: SettingProps) {
+  const { client } = useChat();
+  const { value: own } = useDetails();
+  const [chosen, setChosen] = useState<boolean>();
+  const change = async (isShown: boolean) => {
+    setChosen(isShown);
+    const request = { timeHidden: !isShown, timeZone: isShown ? ownTimeZone() : "" };
+    const done = t(isShown ? "profile.timeShown" : "profile.timeHidden");
+    if (!(await run(() => client.call("setProfileDetails", request), done))) setChosen(!isShown);
+  };
+  if (own === undefined) return null;
+  return (
+    <Switch
+      label={t("profile.showTime")}
+      checked={chosen ?? !own.timeHidden}
+      onChange={({ target }) => change(target.checked)}
+    />
+  );
+}

@@ -1,0 +1,150 @@
+// An import from the choice of its zip to its report. It goes on while the owner is elsewhere in
+// the page.
+import { ObservableValue, type ParleyClient } from "@parley/client/browser";
+import {
+  ImportRefused,
+  type MapRow,
+  type Plan,
+  type Report,
+  type RoomChoice,
+  SlackImport,
+} from "@parley/slack/import";
+import { read, write } from "../../../chat/local-storage.ts";
+import { perChat } from "../../../chat/per-chat.ts";
+import { problemText } from "../../../text/problem-text.ts";
+import { inPageLanguage } from "../../../text/server-words.ts";
+import { t } from "./texts.ts";
+import { entriesOf, fileHandling } from "./zip.ts";
+
+export interface MoveState {
+  readonly step: "choosing" | "reading" | "planning" | "running" | "done";
+  readonly plan?: Plan | undefined;
+  /** The plan is from before the latest change. */
+  readonly isStale: boolean;
+  readonly percent: number;
+  readonly report?: Report | undefined;
+  readonly problem: string;
+}
+
+const UNFINISHED = "parley:unfinished-import";
+const START: MoveState = { step: "choosing", isStale: false, percent: 0, problem: "" };
+const textOf = (cause: unknown) =>
+  cause instanceof ImportRefused ? inPageLanguage(cause.text) : problemText(cause);
+
+export class Move extends ObservableValue<MoveState> {
+  /** By Slack's id. They begin as Parley's proposal. */
+  readonly rows = new Map<string, MapRow>();
+  readonly #rooms = new Map<string, RoomChoice>();
+  readonly #client: ParleyClient;
+  #importer: SlackImport | undefined;
+  #stopping = new AbortController();
+  /** Only the answer to the latest question counts. */
+  #asked = 0;
+
+  constructor(client: ParleyClient) {
+    super(START);
+    this.#client = client;
+    this.onClose.push(() => this.stop());
+  }
+
+  /** Whether an import has begun in this browser, and has neither ended nor been undone. */
+  get isUnfinished(): boolean {
+    return read(UNFINISHED) === this.#client.state.clusterId;
+  }
+
+  undone(): void {
+    write(UNFINISHED, undefined);
+    this.reset();
+  }
+
+  async open(file: Blob): Promise<void> {
+    this.reset();
+    this.#change({ step: "reading" });
+    try {
+      await this.#checkRetention();
+      this.#importer = await SlackImport.open(await entriesOf(file), this.#client);
+      const plan = await this.#importer.plan();
+      for (const [at, { id: slackId, account, email }] of plan.people.entries())
+        this.rows.set(slackId, { line: at + 1, slackId, account, email });
+      this.#change({ step: "planning", plan });
+    } catch (cause) {
+      this.set({ ...START, problem: textOf(cause) });
+    }
+  }
+
+  edit(slackId: string, field: "account" | "email", typed: string): void {
+    const [row, text] = [this.rows.get(slackId), typed.trim().replace(/^@/, "")];
+    if (row === undefined || row[field] === text) return;
+    this.rows.set(slackId, { ...row, [field]: text });
+    void this.replan();
+  }
+
+  choose(roomName: string, choice: RoomChoice): void {
+    this.#rooms.set(roomName, choice);
+    void this.replan();
+  }
+
+  async run(keepMembers: boolean): Promise<void> {
+    const { plan } = this.getSnapshot();
+    if (plan === undefined || this.#importer === undefined) return;
+    this.#stopping = new AbortController();
+    const { signal } = this.#stopping;
+    const onProgress = (share: number) => {
+      const percent = Math.floor(100 * share);
+      if (percent > this.getSnapshot().percent) this.#change({ percent });
+    };
+    const warn = (event: Event) => event.preventDefault();
+    addEventListener("beforeunload", warn);
+    this.#change({ step: "running", percent: 0, problem: "" });
+    try {
+      await this.#checkRetention();
+      const options = { files: fileHandling(this.#client), keepMembers, onProgress, signal };
+      write(UNFINISHED, this.#client.state.clusterId);
+      const report = await this.#importer.run(plan, options);
+      write(UNFINISHED, undefined);
+      this.set({ ...START, step: "done", report });
+    } catch (cause) {
+      // What it has brought is settled now.
+      await this.replan();
+      const why = signal.aborted ? "" : textOf(cause);
+      this.#change({ step: "planning", problem: [why, t("move.stopped")].join(" ").trim() });
+    } finally {
+      removeEventListener("beforeunload", warn);
+    }
+  }
+
+  stop(): void {
+    this.#stopping.abort();
+  }
+
+  reset(): void {
+    this.#asked += 1;
+    this.#importer = undefined;
+    this.rows.clear();
+    this.#rooms.clear();
+    this.set({ ...START });
+  }
+
+  /** After a failure the plan stays stale, until this is called again. */
+  async replan(): Promise<void> {
+    const asked = ++this.#asked;
+    this.#change({ isStale: true, problem: "" });
+    try {
+      const plan = await this.#importer?.plan({ map: [...this.rows.values()], rooms: this.#rooms });
+      if (asked === this.#asked) this.#change({ plan, isStale: false });
+    } catch (cause) {
+      if (asked === this.#asked) this.#change({ problem: textOf(cause) });
+    }
+  }
+
+  async #checkRetention(): Promise<void> {
+    if ((await this.#client.call("getRetention")).keepMs > 0)
+      throw new ImportRefused(t("move.retention"));
+  }
+
+  #change(change: Partial<MoveState>): void {
+    this.set({ ...this.getSnapshot(), ...change });
+  }
+}
+
+export const moveOf = perChat(({ client }) => new Move(client));

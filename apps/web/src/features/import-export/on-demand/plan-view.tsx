@@ -1,0 +1,225 @@
+// The plan of an import, in which the owner says who is who, and which room gets a taken name.
+
+import { RoomVisibility } from "@parley/client/browser";
+import {
+  type Plan,
+  type PlannedPerson,
+  type PlannedRoom,
+  sharedAccounts,
+} from "@parley/slack/import";
+import { useState } from "react";
+import { formatList } from "../../../text/locale.ts";
+import { inPageLanguage } from "../../../text/server-words.ts";
+import { useChat } from "../../../ui/chat-context.ts";
+import { Choice, Switch } from "../../../ui/form.tsx";
+import { folded, plainName } from "../../../ui/format.ts";
+import { Alert, Button, PrimaryButton } from "../../../ui/parts.tsx";
+import { SearchTable, useRows } from "../../administration/on-demand/table.tsx";
+import type { Move, MoveState } from "./move.ts";
+import { t } from "./texts.ts";
+
+const { ROOM_VISIBILITY_PRIVATE: PRIVATE, ROOM_VISIBILITY_DIRECT: DIRECT } = RoomVisibility;
+const PERSON_TEXTS = {
+  new: "move.why.new",
+  imported: "move.why.imported",
+  email: "move.why.email",
+  username: "move.why.username",
+  map: "move.why.map",
+} as const;
+const ROLE_TEXTS = {
+  owner: "move.role.owner",
+  guest: "move.role.guest",
+  bot: "move.role.bot",
+  deactivated: "move.role.deactivated",
+} as const;
+const ROOM_TEXTS = {
+  new: "move.room.new",
+  imported: "move.room.imported",
+  merge: "move.room.merge",
+  "rename-existing": "move.room.renameExisting",
+  "rename-imported": "move.room.renameImported",
+} as const;
+
+interface PlanProps {
+  readonly move: Move;
+  readonly plan: Plan;
+}
+
+const nameOf = ({ displayName, slackName }: PlannedPerson) =>
+  plainName(displayName ? `${displayName} (${slackName})` : slackName);
+
+export function PlanView({
+  move,
+  plan,
+  isStale,
+  problem,
+}: PlanProps & Pick<MoveState, "isStale" | "problem">) {
+  const [keepMembers, setKeepMembers] = useState(false);
+  const [confirmed, setConfirmed] = useState<readonly string[]>([]);
+  const shared = [...sharedAccounts(plan.people)].map(([name, people]) =>
+    t("move.shared", { name, people: formatList(people.map(nameOf)) }),
+  );
+  const { length: count } = plan.problems;
+  const first = plan.people.find(({ id }) => id === plan.problems[0]?.slackId);
+  const toCorrect = first ? t("move.problems", { name: nameOf(first) }) : "";
+  const conversations = plan.rooms.filter(({ visibility }) => visibility === DIRECT).length;
+  const [people, rooms] = [plan.people.length, plan.rooms.length - conversations];
+  const isLater = plan.rooms.some(
+    ({ why, visibility }) => why === "imported" && visibility === PRIVATE,
+  );
+  return (
+    <>
+      <p>{t("move.summary", { people, rooms, conversations })}</p>
+      <Rooms move={move} plan={plan} />
+      <People move={move} plan={plan} />
+      {shared.map((text) => (
+        <div key={text} className="fields">
+          <Alert text={text} />
+          <Switch
+            label={t("move.isOnePerson")}
+            hint={t("move.isOnePersonHint")}
+            checked={confirmed.includes(text)}
+            onChange={({ target }) =>
+              setConfirmed(
+                shared.filter((one) => (one === text ? target.checked : confirmed.includes(one))),
+              )
+            }
+          />
+        </div>
+      ))}
+      {isLater && (
+        <Switch
+          label={t("move.keepMembers")}
+          hint={t("move.keepMembersHint")}
+          checked={keepMembers}
+          onChange={({ target }) => setKeepMembers(target.checked)}
+        />
+      )}
+      <Alert text={problem || toCorrect} />
+      <div className="row-buttons">
+        {isStale && problem !== "" ? (
+          <PrimaryButton label={t("app.tryAgain")} onClick={() => move.replan()} />
+        ) : (
+          <PrimaryButton
+            label={t("move.start")}
+            disabled={isStale || count > 0 || shared.some((one) => !confirmed.includes(one))}
+            onClick={() => move.run(keepMembers)}
+          />
+        )}
+        <Button label={t("app.cancel")} onClick={() => move.reset()} />
+      </div>
+    </>
+  );
+}
+
+/** Pages of a list that is in memory. Only a search loads it anew, so that no row jumps. */
+function useListed<Row>(all: readonly Row[], textOf: (row: Row) => string) {
+  return useRows<Row>(async ({ text, pageToken, pageSize }) => {
+    const found = all.filter((row) => folded(textOf(row)).includes(folded(text)));
+    const end = Number(pageToken) + pageSize;
+    return [found.slice(Number(pageToken), end), end < found.length ? `${end}` : ""];
+  });
+}
+
+function People({ move, plan }: PlanProps) {
+  const { username: own } = useChat().signIn;
+  // Those who get an existing account come first, and Slack's owner, who is likely to be here.
+  const rank = ({ accountId, role }: PlannedPerson) => Number(!accountId && role !== "owner");
+  const sorted = plan.people.toSorted((x, y) => rank(x) - rank(y));
+  const list = useListed(sorted, (one) => `${nameOf(one)}/${one.email}`);
+  const latest = new Map(plan.people.map((one) => [one.id, one]));
+  const field = ({ id, slackName: name, why }: PlannedPerson, kind: "account" | "email") => (
+    <input
+      aria-label={t(kind === "account" ? "move.accountOf" : "move.emailOf", { name })}
+      placeholder={t(kind === "account" ? "move.newAccount" : "move.noEmail")}
+      defaultValue={move.rows.get(id)?.[kind]}
+      disabled={kind === "account" && why === "imported"}
+      autoComplete="off"
+      autoCapitalize="none"
+      spellCheck={false}
+      onBlur={({ target }) => move.edit(id, kind, target.value)}
+      onKeyDown={({ key, currentTarget }) =>
+        key === "Enter" && move.edit(id, kind, currentTarget.value)
+      }
+    />
+  );
+  const outcome = (listed: PlannedPerson) => {
+    const { id, why, username } = latest.get(listed.id) ?? listed;
+    const problem = plan.problems.find(({ slackId }) => slackId === id);
+    if (problem) return <Alert as="small" text={inPageLanguage(problem.text)} />;
+    return t(PERSON_TEXTS[why], { name: username });
+  };
+  return (
+    <>
+      <h3>{t("move.people")}</h3>
+      <p className="soft">{t("move.peopleHint")}</p>
+      {plan.people.every(({ why, username }) => why === "new" || username !== own) && (
+        <p className="notice">{t("move.findYourself", { name: own })}</p>
+      )}
+      <SearchTable
+        list={list}
+        searchLabel={t("move.findPeople")}
+        keyOf={({ id }) => id}
+        columns={[
+          { title: t("move.inSlack"), cell: (one) => <SlackPerson person={one} /> },
+          { title: t("move.account"), cell: (one) => field(one, "account") },
+          { title: t("move.email"), cell: (one) => field(one, "email") },
+          { title: t("move.plan"), cell: outcome },
+        ]}
+      />
+    </>
+  );
+}
+
+function SlackPerson({ person }: { readonly person: PlannedPerson }) {
+  const { displayName, slackName, role } = person;
+  const marks = [displayName && plainName(slackName), role !== "member" && t(ROLE_TEXTS[role])];
+  return (
+    <>
+      <bdi>{plainName(displayName || slackName)}</bdi>
+      <small>{marks.filter(Boolean).join(" · ")}</small>
+    </>
+  );
+}
+
+function Rooms({ move, plan }: PlanProps) {
+  const named = plan.rooms.filter(({ visibility }) => visibility !== DIRECT);
+  // Those that need a choice come first.
+  const sorted = named.toSorted((x, y) => Number(!x.taken) - Number(!y.taken));
+  const list = useListed(sorted, ({ name }) => name);
+  const outcome = (listed: PlannedRoom) => {
+    const { name, why, taken } = named.find(({ key }) => key === listed.key) ?? listed;
+    if (taken === undefined || why === "new" || why === "imported") return t(ROOM_TEXTS[why]);
+    return (
+      <>
+        <Choice
+          label={t("move.taken", { name: `#${plainName(name)}`, count: taken.messages })}
+          value={why}
+          options={taken.choices.map((one) => [one, t(ROOM_TEXTS[one])] as const)}
+          onChange={(choice) => move.choose(name, choice)}
+        />
+        {why === "merge" && taken.messages > 0 && <small>{t("move.mergeHint")}</small>}
+      </>
+    );
+  };
+  const title = ({ name, visibility }: PlannedRoom) => (
+    <>
+      <bdi>#{plainName(name)}</bdi>
+      {visibility === PRIVATE && <small>{t("move.private")}</small>}
+    </>
+  );
+  return (
+    <>
+      <h3>{t("move.rooms")}</h3>
+      <SearchTable
+        list={list}
+        searchLabel={t("move.findRooms")}
+        keyOf={({ key }) => key}
+        columns={[
+          { title: t("move.inSlack"), cell: title },
+          { title: t("move.plan"), cell: outcome },
+        ]}
+      />
+    </>
+  );
+}

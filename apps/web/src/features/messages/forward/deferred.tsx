@@ -1,0 +1,18 @@
+import type { DeferredAdditions, MessageMenuProps } from "../../../core/feature.ts";
+import { MenuEntry } from "../../../ui/menu-entry.tsx";
+import { useOpenDialog } from "../../../ui/open-dialog.ts";
+import { ForwardDialog } from "./forward-dialog.tsx";
+import { t } from "./texts.ts";
+
+export const additions: DeferredAdditions = {
+  messageMenu: [{ rank: 10, View: ForwardItem, isForVisitors: true }],
+};
+
+function ForwardItem({ message }: MessageMenuProps) {
+  const open = useOpenDialog();
+  const forward = () =>
+    open(({ onClose }) => <ForwardDialog message={message} onClose={onClose} />, {
+      isOfRoom: true,
+    });
+  return <MenuEntry icon="forward" label={t("message.forward")} shortcut="F" onSelect={forward} />;
+}

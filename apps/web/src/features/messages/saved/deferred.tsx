@@ -1,0 +1,35 @@
+import type { DeferredAdditions, MessageMenuProps } from "../../../core/feature.ts";
+import { useIsUpgraded } from "../../../releases/0.1.0.ts";
+import { useChat } from "../../../ui/chat-context.ts";
+import { MenuEntry } from "../../../ui/menu-entry.tsx";
+import { goToView } from "../../../ui/route.ts";
+import { BOOKMARK } from "./icon.ts";
+import { useIsSaved } from "./state.ts";
+import { t, unfilled } from "./texts.ts";
+
+export const additions: DeferredAdditions = {
+  messageMenu: [{ rank: 20, View: SaveItem }],
+  commands: [
+    {
+      rank: 50,
+      name: "saved",
+      syntax: "none",
+      about: () => t("command.savedList"),
+      run: () => goToView("later"),
+    },
+  ],
+  problems: {
+    LIMIT_REACHED: { saved: unfilled("saved.limit") },
+  },
+};
+
+function SaveItem({ message, run }: MessageMenuProps) {
+  const { client } = useChat();
+  const isSaved = useIsSaved(message);
+  const { roomId, seq } = message;
+  const label = t(isSaved ? "saved.remove" : "saved.add");
+  const toggle = () => run(() => client.call("saveMessage", { roomId, seq, saved: !isSaved }));
+  return (
+    useIsUpgraded() && <MenuEntry icon={BOOKMARK} label={label} shortcut="S" onSelect={toggle} />
+  );
+}

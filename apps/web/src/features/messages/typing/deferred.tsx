@@ -1,0 +1,18 @@
+import type { DeferredAdditions } from "../../../core/feature.ts";
+import { Switch } from "../../../ui/form.tsx";
+import { saveTellsTyping, tellsTyping } from "./state.ts";
+import { t } from "./texts.ts";
+
+export const additions: DeferredAdditions = {
+  settings: [{ rank: 70, group: "privacy", View: TypingChoice }],
+};
+
+function TypingChoice() {
+  return (
+    <Switch
+      label={t("settings.typing")}
+      defaultChecked={tellsTyping()}
+      onChange={({ target }) => saveTellsTyping(target.checked)}
+    />
+  );
+}

@@ -1,0 +1,37 @@
+import { useEffect } from "react";
+import type { DeferredAdditions } from "../../core/feature.ts";
+import { useChat } from "../../ui/chat-context.ts";
+import { AccountSettings } from "./account-settings.tsx";
+import { AnnounceDue } from "./announce-due.ts";
+import { BrowserSettings } from "./browser-settings.tsx";
+import { prepareChime } from "./chime.ts";
+import { ListMark } from "./in-view.tsx";
+import { notifyOf } from "./notifications.ts";
+import { NotifyPrompt } from "./notify-prompt.tsx";
+import { AvailabilityLine, AvailabilityMenu } from "./pause.tsx";
+import { keepPushing } from "./push.ts";
+import { RoomLevels } from "./room-level.tsx";
+
+export const additions: DeferredAdditions = {
+  background: [
+    { rank: 20, View: Notifier },
+    { rank: 65, View: AnnounceDue },
+  ],
+  banners: [{ rank: 20, View: NotifyPrompt }],
+  sidebarFooter: [{ rank: 10, View: AvailabilityLine }],
+  besideOwnName: [{ rank: 10, View: AvailabilityMenu }],
+  overMessages: [{ rank: 95, View: ListMark }],
+  roomMenu: [{ rank: 5, View: RoomLevels }],
+  settings: [
+    { rank: 50, group: "notifications", View: AccountSettings },
+    { rank: 60, group: "notifications", View: BrowserSettings },
+  ],
+};
+
+function Notifier() {
+  const chat = useChat();
+  useEffect(() => notifyOf(chat), [chat]);
+  useEffect(() => keepPushing(chat), [chat]);
+  useEffect(prepareChime, []);
+  return null;
+}

@@ -1,0 +1,58 @@
+import type { DeferredAdditions, MessageMenuProps } from "../../../core/feature.ts";
+import type { RoomPartProps } from "../../../core/rooms/room-panel.tsx";
+import { useIsSurelyUpgraded } from "../../../releases/0.2.0.ts";
+import { useChat } from "../../../ui/chat-context.ts";
+import { Switch } from "../../../ui/form.tsx";
+import { isDirect, isRoomAdmin } from "../../../ui/format.ts";
+import { MenuEntry } from "../../../ui/menu-entry.tsx";
+import { showPanel } from "../../../ui/open-panel.ts";
+import { PIN } from "./icon.ts";
+import { PinsPanel } from "./pins-panel.tsx";
+import { t, unfilled } from "./texts.ts";
+
+const showPins = () => showPanel(PinsPanel);
+
+export const additions: DeferredAdditions = {
+  roomMenu: [{ rank: 10, View: PinsItem, isForVisitors: true }],
+  messageMenu: [{ rank: 30, View: PinItem }],
+  roomSettings: [{ rank: 10, View: PinningSwitch }],
+  commands: [
+    {
+      rank: 150,
+      name: "pins",
+      syntax: "none",
+      about: () => t("command.pins"),
+      run: showPins,
+    },
+  ],
+  problems: {
+    LIMIT_REACHED: { pins: unfilled("pins.limit") },
+  },
+};
+
+function PinsItem() {
+  return <MenuEntry icon={PIN} label={t("room.pins")} onSelect={showPins} />;
+}
+
+function PinningSwitch({ room, run }: RoomPartProps) {
+  const { client } = useChat();
+  const set = (membersPin: boolean) =>
+    run(() => client.call("setPinning", { roomId: room.id, membersPin }), t("pins.changed"));
+  return (
+    useIsSurelyUpgraded() && (
+      <Switch
+        label={t("pins.byMembers")}
+        checked={room.membersPin === true}
+        onChange={({ target }) => set(target.checked)}
+      />
+    )
+  );
+}
+
+function PinItem({ message: { roomId, seq, pinned }, room, run }: MessageMenuProps) {
+  const { client } = useChat();
+  if (!isDirect(room) && !isRoomAdmin(room) && !room.membersPin) return null;
+  const label = t(pinned ? "message.unpin" : "message.pin");
+  const toggle = () => run(() => client.call("pin", { roomId, seq, pinned: !pinned }));
+  return <MenuEntry icon={PIN} label={label} onSelect={toggle} />;
+}
