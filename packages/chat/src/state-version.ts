@@ -34,5 +34,8 @@ export const STATE_VERSION_0_3_0 = 22;
  */
 export const STATE_VERSION_0_4_0 = 23;
 
+/** Not released yet, so new commands and rules begin with it. */
+export const STATE_VERSION_0_5_0 = 24;
+
 /** The newest state version that this program knows. */
-export const STATE_VERSION = STATE_VERSION_0_4_0;
+export const STATE_VERSION = STATE_VERSION_0_5_0;
