@@ -45,14 +45,17 @@ export const ELSEWHERE = "chat.example.org";
 
 export const CHROMIUM_ARGS = [
   "--no-sandbox",
+  // Emulating a graphics card only costs processor time.
+  "--disable-gpu",
+  "--disable-software-rasterizer",
   // Test pages are too short-lived to gain from optimizing compilers.
   "--js-flags=--no-maglev --no-turbofan",
   "--disable-background-networking",
   `--host-resolver-rules=MAP ${ELSEWHERE} 127.0.0.1`,
 ];
 
-export function launchChromium(more: readonly string[] = []): Promise<Browser> {
-  return chromium.launch({ executablePath: CHROMIUM ?? "", args: [...CHROMIUM_ARGS, ...more] });
+export function launchChromium(more: readonly string[] = [], path = CHROMIUM): Promise<Browser> {
+  return chromium.launch({ executablePath: path ?? "", args: [...CHROMIUM_ARGS, ...more] });
 }
 
 /** Generous: the machines are slow at times. */
@@ -60,6 +63,7 @@ export const PATIENCE_MS = 60_000;
 
 export const VIEWPORT = { width: 1200, height: 760 };
 export const PHONE = { width: 390, height: 780 };
+export const TOUCH_PHONE = { viewport: PHONE, hasTouch: true, isMobile: true };
 
 /** A person with a browser of their own: storage, workers and tabs are shared with nobody. */
 export class Person {

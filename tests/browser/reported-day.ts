@@ -1,8 +1,8 @@
 // The day that a team reported: somebody comes back to 30 rooms and 400 unread messages, of which
 // three direct messages, three mentions and three threads are meant for her.
 import type { ParleyClient } from "@parley/client";
-import type { DevCluster } from "../harness/dev-cluster.ts";
-import { createRooms, inTurns, sdkPerson } from "./sdk-person.ts";
+import { createRooms, inTurns } from "./sdk-person.ts";
+import type { Stage } from "./stage.ts";
 
 const ROOMS =
   `acct-acme acct-globex acct-initech alerts backend-guild billing books ci customer-love
@@ -36,17 +36,12 @@ export interface ReportedDay {
   readonly colleagues: readonly ParleyClient[];
   readonly roomIds: ReadonlyMap<string, number>;
   readonly addressed: readonly Addressed[];
-  /** Closes all four clients. */
-  close(): Promise<void>;
 }
 
-/**
- * `suffix` ends the names of the accounts and the rooms, so that a cluster can hold several such
- * days. The direct messages are the oldest of all, as when they were missed.
- */
-export async function reportedDay(cluster: DevCluster, suffix = ""): Promise<ReportedDay> {
+/** The direct messages are the oldest of all, as when they were missed. */
+export async function reportedDay(stage: Stage): Promise<ReportedDay> {
   const person = async (displayName: string): Promise<ParleyClient> => {
-    const client = await sdkPerson(cluster, displayName.replace(/ .*/, "").toLowerCase() + suffix);
+    const client = await stage.client(displayName.replace(/ .*/, "").toLowerCase());
     await client.call("updateProfile", { displayName });
     return client;
   };
@@ -57,10 +52,7 @@ export async function reportedDay(cluster: DevCluster, suffix = ""): Promise<Rep
     person("Jonas Weber"),
   ]);
   const colleagues = [tom, priya, jonas];
-  const ids = await createRooms(
-    maya,
-    ROOMS.map((name) => name + suffix),
-  );
+  const ids = await createRooms(maya, ROOMS);
   const roomIds = new Map(ROOMS.map((name, at) => [name, ids[at] ?? 0]));
   const idOf = (name: string): number => roomIds.get(name) ?? 0;
   const busy = ["alerts", "design", "engineering", "incidents", "product", "random", "support"];
@@ -74,11 +66,11 @@ export async function reportedDay(cluster: DevCluster, suffix = ""): Promise<Rep
     addressed.push({ words, path: `/r/${roomId}/${message.seq}${root ? `?thread=${root}` : ""}` });
   };
   const direct = async (who: ParleyClient, words: string) => {
-    const { room } = await who.call("openDirect", { username: `maya${suffix}` });
+    const { room } = await who.call("openDirect", { username: "maya" });
     await tell(who, room?.id ?? 0, words);
   };
   const mention = (who: ParleyClient, name: string, words: string) =>
-    tell(who, idOf(name), words, `@maya${suffix} `);
+    tell(who, idOf(name), words, "@maya ");
   const thread = async (who: ParleyClient, name: string, question: string, words: string) => {
     const { message } = await maya.send(idOf(name), question);
     await tell(who, idOf(name), words, "", message.seq);
@@ -109,7 +101,5 @@ export async function reportedDay(cluster: DevCluster, suffix = ""): Promise<Rep
   ]);
   await Promise.all([chatter("engineering", 126), chatter("alerts", 60), chatter("random", 25)]);
 
-  const close = async () =>
-    void (await Promise.all([maya, ...colleagues].map((one) => one.close())));
-  return { maya, colleagues, roomIds, addressed, close };
+  return { maya, colleagues, roomIds, addressed };
 }

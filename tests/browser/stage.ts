@@ -1,163 +1,151 @@
-// The cluster and the Chromium that browser tests run against.
+// A cluster, and the people who use it in a browser test.
+//
+// Each person gets a fresh browser context. Contexts and SDK clients are closed when their test
+// ends, and an uncaught error in a page fails that test. Without Chromium, tests are skipped.
 import type { ParleyClient } from "@parley/client";
-import type { Browser, BrowserContext } from "playwright-core";
-import { afterAll, afterEach, beforeAll, beforeEach, type RunnerTestCase } from "vitest";
+import type { Browser, BrowserContext, BrowserContextOptions, Page } from "playwright-core";
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, TestRunner } from "vitest";
 import type { DevCluster } from "../harness/dev-cluster.ts";
-import { BrowserPool, ORDINARY } from "./browser-pool.ts";
-import { CHROMIUM, launchChromium, Person } from "./chromium.ts";
+import { CHROMIUM, launchChromium, Person, VIEWPORT, WHOLE_CHROMIUM } from "./chromium.ts";
 import { quietCluster } from "./quiet-cluster.ts";
 import { createRooms, haveGeneral, haveOwner, sdkPerson, sdkReturns } from "./sdk-person.ts";
 import { composer } from "./steps/composer.ts";
+import { fullyLoaded } from "./steps/shell.ts";
 
-/** For tests that share people or a cluster, and so must not overlap. */
-export const ONE_BY_ONE = { concurrent: false } as const;
-
-const OPEN_MS_MAX = 180_000;
-
-/** Shared by a file's stages. */
-let sharedChromium: Promise<Browser> | undefined;
-let browsers: BrowserPool | undefined;
+export interface StageOptions {
+  /** Left out: 1. Each further node costs as much as the first. */
+  readonly nodes?: number;
+  /** Further sections of the cluster's YAML. */
+  readonly settings?: string;
+}
 
 export interface Place {
   /** The node that serves the page; left out: 1. */
   readonly node?: number;
   /** The public room that is open in the page, see `enter`; left out: none. */
   readonly room?: string;
-  /** The path to open when there is no `room`. */
+  /** The path, or the whole URL, to open when there is no `room`. */
   readonly path?: string;
-  /** Enables the service worker, which adds a quarter to the page's cost. */
+  /** Enables the service worker, which downloads and stores the whole page. */
   readonly hasWorker?: boolean;
-  /** Left out: the one that all share. */
+  /** Such as `TOUCH_PHONE`, a locale or a time zone; left out: a desktop. */
+  readonly device?: BrowserContextOptions;
+  /** Left out: the stage's headless shell. */
   readonly browser?: Browser;
+}
+
+/**
+ * A cluster with an owner and #general, for all tests of a file or suite. They run one by one, in
+ * any order, and need names of their own. Killed or stopped nodes are restarted between them.
+ */
+export function stageForFile({ nodes = 1, settings }: StageOptions = {}): Stage {
+  const stage = new Stage();
+  beforeAll(async () => {
+    stage.open(await quietCluster(nodes, settings));
+    await haveOwner(stage.cluster);
+    await haveGeneral(stage.cluster);
+  });
+  beforeEach(() => stage.cluster.heal());
+  afterAll(() => stage.close());
+  return stage;
+}
+
+/** A cluster without accounts, for the running test alone. */
+export async function stageForTest({ nodes = 1, settings }: StageOptions = {}): Promise<Stage> {
+  const stage = new Stage();
+  onTestFinished(() => stage.close());
+  stage.open(await quietCluster(nodes, settings));
+  return stage;
+}
+
+/** A Chromium with these further flags, for the running test alone. */
+export async function chromiumForTest(flags: readonly string[]): Promise<Browser> {
+  skipWithout(CHROMIUM, "Chromium");
+  const browser = await launchChromium(flags);
+  onTestFinished(() => browser.close());
+  return browser;
+}
+
+/** The function returns the full browser, which can show notifications. It starts on first use. */
+export function wholeChromiumForFile(): () => Promise<Browser> {
+  const loopbackOnly = "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1";
+  let browser: Promise<Browser> | undefined;
+  afterAll(async () => await (await browser)?.close());
+  return () => {
+    skipWithout(WHOLE_CHROMIUM, "the full Chromium");
+    browser ??= launchChromium([loopbackOnly], WHOLE_CHROMIUM);
+    return browser;
+  };
+}
+
+function skipWithout(path: string | undefined, program: string): void {
+  TestRunner.getCurrentTest()?.context.skip(path === undefined, `it needs ${program}`);
 }
 
 export class Stage {
   #cluster: DevCluster | undefined;
-  #browser: Browser | undefined;
+  #browser: Promise<Browser> | undefined;
   readonly #rooms = new Map<string, Promise<number>>();
-  readonly #inUse = new Set<BrowserContext>();
 
   get cluster(): DevCluster {
     if (this.#cluster === undefined) throw new Error("there is no cluster before the hooks ran");
     return this.#cluster;
   }
 
-  get browser(): Browser {
-    if (this.#browser === undefined) throw new Error("no Chromium here, or the hooks did not run");
-    return this.#browser;
-  }
-
-  async open(cluster: DevCluster): Promise<void> {
+  open(cluster: DevCluster): void {
     this.#cluster = cluster;
-    if (CHROMIUM === undefined) return;
-    sharedChromium ??= launchChromium();
-    this.#browser = await sharedChromium;
-    browsers ??= new BrowserPool(this.#browser);
   }
 
-  /** Closes the browsers of whoever was not dismissed. */
   async close(): Promise<void> {
-    await Promise.all([...this.#inUse].map((context) => context.close()));
-    this.#inUse.clear();
-  }
-
-  /** Describes every open page, for a failed test. */
-  async shown(): Promise<string> {
-    const pages = this.#browser?.contexts().flatMap((context) => context.pages()) ?? [];
-    const texts = pages.map((page) =>
-      page
-        .evaluate(() => {
-          const scroller = document.querySelector(".scroller");
-          const rows = [...document.querySelectorAll<HTMLElement>(".message")];
-          const place = `${scroller?.scrollTop} of ${scroller?.scrollHeight} px`;
-          const seqs = rows.map(({ dataset }) => dataset.seq).join(" ");
-          return `${location.href}, at ${place}, messages ${seqs}\n${document.body.textContent}`;
-        })
-        .catch(String),
-    );
-    return (await Promise.all(texts)).join("\n\n");
+    await Promise.all([this.#browser?.then((one) => one.close()), this.#cluster?.destroy()]);
   }
 
   originOf(node: number): string {
     return `http://${this.cluster.node(node).http}`;
   }
 
-  get #pool(): BrowserPool {
-    if (browsers === undefined) throw new Error("no Chromium here, or the hooks did not run");
-    return browsers;
+  /** A new account with an SDK client, which costs far less than a browser. */
+  async client(name: string): Promise<ParleyClient> {
+    return closeAfterTest(await sdkPerson(this.cluster, name));
   }
 
-  async #take(): Promise<BrowserContext> {
-    const context = await this.#pool.take();
-    this.#inUse.add(context);
-    return context;
+  /** Somebody who has an account, signed in with another SDK client. */
+  async returningClient(name: string): Promise<ParleyClient> {
+    return closeAfterTest(await sdkReturns(this.cluster, name));
   }
 
   /** A visitor who is not signed in. */
-  async arrive(name: string, node = 1, url = this.originOf(node)): Promise<Person> {
-    return await Person.in(await this.#take(), name, url, (page) =>
-      page.addInitScript(() => {
-        localStorage.clear();
-        sessionStorage.clear();
-      }),
-    );
-  }
-
-  /** Somebody who has an account, signed in with another browser. */
-  async returns(name: string, place: Place = {}): Promise<Person> {
-    return await this.#seated(await sdkReturns(this.cluster, name), place);
+  async arrive(name: string, place: Omit<Place, "room"> = {}): Promise<Person> {
+    return await this.#visit(name, place);
   }
 
   /** A new account, signed in without using the form. */
   async member(name: string, place: Place = {}): Promise<Person> {
-    return await this.#seated(await sdkPerson(this.cluster, name), place);
+    const client = await sdkPerson(this.cluster, name);
+    return await this.browserOf(client, place).finally(() => client.close());
   }
 
-  async #seated(client: ParleyClient, place: Place): Promise<Person> {
-    try {
-      return await this.browserOf(client, place);
-    } finally {
-      await client.close();
-    }
+  /** Somebody who has an account, signed in with another browser. */
+  async returns(name: string, place: Place = {}): Promise<Person> {
+    const client = await sdkReturns(this.cluster, name);
+    return await this.browserOf(client, place).finally(() => client.close());
   }
 
-  /** A browser with the session of an SDK client. */
+  /** A browser with the session of an SDK client. Its page is connected and fully loaded. */
   async browserOf(client: ParleyClient, place: Place = {}): Promise<Person> {
-    const { node = 1, room = "", browser, hasWorker = false } = place;
+    const { room } = place;
     const { account, token } = client;
-    const { clusterId, revision } = client.state;
     if (account === undefined) throw new Error("nobody is signed in");
+    const path = room === undefined ? (place.path ?? "/") : `/r/${await this.enter(client, room)}`;
+    // Read after entering, so that the page's node knows of the room.
+    const { clusterId, revision } = client.state;
     const { id: accountId, username } = account;
     const signIn = { token, tokenRevision: revision, clusterId, accountId, username };
-    const origin = this.originOf(node);
-    const path = room === "" ? (place.path ?? "/") : `/r/${await this.enter(client, room)}`;
-    const isSpecial = hasWorker || browser !== undefined;
-    const context = isSpecial
-      ? await (browser ?? this.browser).newContext({
-          ...ORDINARY,
-          serviceWorkers: hasWorker ? "allow" : "block",
-        })
-      : await this.#take();
-    const person = await Person.in(context, username, `${origin}${path}`, (page) =>
-      page.addInitScript((value) => {
-        localStorage.clear();
-        sessionStorage.clear();
-        localStorage.setItem("parley:sign-in", value);
-      }, JSON.stringify(signIn)),
-    );
-    await person.page.getByRole("navigation").waitFor();
-    if (room !== "") await composer(person.page).waitFor();
+    const person = await this.#visit(username, { ...place, path }, signIn);
+    await person.page.locator('.pill[data-kind="online"]').waitFor({ state: "attached" });
+    if (room !== undefined) await composer(person.page).waitFor();
+    await fullyLoaded(person.page);
     return person;
-  }
-
-  /**
-   * Frees their browsers for reuse. If more than size and theme was changed, close the context
-   * instead.
-   */
-  async dismiss(...people: readonly Person[]): Promise<void> {
-    const origins = this.cluster.nodes.map(({ id }) => this.originOf(id));
-    for (const { context } of people) this.#inUse.delete(context);
-    await Promise.all(people.map(({ context }) => this.#pool.giveBack(context, origins)));
   }
 
   /** Creates the public room on first use, and joins it after that. Returns its id. */
@@ -172,40 +160,57 @@ export class Stage {
     this.#rooms.set(name, creating);
     return await creating;
   }
+
+  async #visit(name: string, place: Place, signIn?: object): Promise<Person> {
+    const context = await this.#newContext(place);
+    const url = new URL(place.path ?? "/", this.originOf(place.node ?? 1)).href;
+    const storeSignIn = (page: Page) =>
+      page.addInitScript(
+        (value) => localStorage.setItem("parley:sign-in", value),
+        JSON.stringify(signIn),
+      );
+    const person = await Person.in(context, name, url, signIn && storeSignIn);
+    onTestFinished(() => expect(person.complaints, `errors in the pages of ${name}`).toEqual([]));
+    return person;
+  }
+
+  async #newContext({ browser, hasWorker, device }: Place): Promise<BrowserContext> {
+    const context = await (browser ?? (await this.#headlessShell())).newContext({
+      viewport: VIEWPORT,
+      serviceWorkers: hasWorker ? "allow" : "block",
+      // Every click would wait for animations.
+      reducedMotion: "reduce",
+      ...device,
+    });
+    onTestFinished(() => context.close());
+    onTestFinished(async ({ task }) => {
+      if (task.result?.state !== "fail") return;
+      for (const page of context.pages()) console.log(await describePage(page).catch(String));
+    });
+    return context;
+  }
+
+  #headlessShell(): Promise<Browser> {
+    skipWithout(CHROMIUM, "Chromium");
+    this.#browser ??= launchChromium();
+    return this.#browser;
+  }
 }
 
-export async function tellOfFailure(stage: Stage, { name, result }: RunnerTestCase): Promise<void> {
-  if (result?.state === "fail") console.log(`When "${name}" failed:\n${await stage.shown()}`);
+function closeAfterTest(client: ParleyClient): ParleyClient {
+  onTestFinished(() => client.close());
+  return client;
 }
 
-/**
- * A cluster with an owner and #general, for a whole file. Its tests must use unique names and undo
- * changes to the instance. Killed or stopped nodes are restarted for them.
- */
-export function sharedStage(): Stage {
-  afterAll(async () => await (await sharedChromium)?.close(), OPEN_MS_MAX);
-  const stage = ownStage();
-  beforeAll(async () => {
-    await haveOwner(stage.cluster);
-    await haveGeneral(stage.cluster);
-  }, OPEN_MS_MAX);
-  return stage;
-}
-
-/** A new cluster without accounts, for one suite. */
-export function ownStage(nodes?: number): Stage {
-  const stage = new Stage();
-  let cluster: DevCluster | undefined;
-  beforeAll(async () => {
-    cluster = await quietCluster(nodes);
-    await stage.open(cluster);
-  }, OPEN_MS_MAX);
-  // A node that an earlier test restarted may not be listening yet.
-  beforeEach(() => stage.cluster.heal(), OPEN_MS_MAX);
-  afterEach(({ task }) => tellOfFailure(stage, task));
-  afterAll(async () => {
-    await stage.close();
-    await cluster?.destroy();
-  }, OPEN_MS_MAX);
-  return stage;
+function describePage(page: Page): Promise<string> {
+  return page.evaluate(() => {
+    const scroller = document.querySelector(".scroller");
+    const rows = [...document.querySelectorAll<HTMLElement>(".message")];
+    return [
+      `${location.href}, at ${scroller?.scrollTop} of ${scroller?.scrollHeight} px`,
+      `messages: ${rows.map(({ dataset }) => dataset.seq).join(" ")}`,
+      `focus: ${document.activeElement?.outerHTML.slice(0, 200)}`,
+      document.body.textContent,
+    ].join("\n");
+  });
 }

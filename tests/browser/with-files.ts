@@ -28,6 +28,11 @@ export async function chooseLarge(
   await page.locator('.composer input[type="file"]').setInputFiles(path);
 }
 
+/** Waits until the chosen files are on the servers. */
+export async function uploaded(page: Page): Promise<void> {
+  await page.locator(".composer .uploads:has(li):not(:has(progress))").waitFor();
+}
+
 export async function sendFiles(page: Page): Promise<void> {
   await page.getByRole("button", { name: "Send", exact: true }).click();
   await until(async () => (await page.locator(".uploads li").count()) === 0, "the message taken");

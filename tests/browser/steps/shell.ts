@@ -121,6 +121,15 @@ export async function chooseOption(select: Locator, option: string): Promise<voi
   await select.page().getByRole("menuitemradio", { name: option, exact: true }).click();
 }
 
+/** Waits for the parts that load after sign-in: shortcuts, menu items and the fields' tools. */
+export async function fullyLoaded(page: Page): Promise<void> {
+  await page.waitForFunction(
+    () =>
+      performance.getEntriesByName("parley:later-additions").length > 0 &&
+      document.querySelector(".text-field:not(:has(.format-bar))") === null,
+  );
+}
+
 export function connected(page: Page): Promise<void> {
   return page.locator('.pill[data-kind="online"]').waitFor();
 }

@@ -2,7 +2,7 @@
 import type english from "@parley/languages/catalogues/en.json";
 import type { Page } from "playwright-core";
 import { actOn } from "./messages.ts";
-import { openCluster } from "./shell.ts";
+import { fullyLoaded, openCluster } from "./shell.ts";
 
 export type TextKey = keyof typeof english;
 
@@ -94,6 +94,7 @@ export async function views(
       await look(`the tab ${await tab.textContent()}`);
     }
   };
+  await fullyLoaded(page);
   await look("a room");
   await inDialog("jump", () => atTheSide("switcher.title").click());
   await inDialog("search", () => page.keyboard.press("Control+Shift+F"));

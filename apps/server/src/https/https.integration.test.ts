@@ -1,4 +1,4 @@
-// tests/browser/front-door.test.ts has a real authority, which knows no rate limits.
+// tests/browser/cluster/front-door.test.ts has a real authority, which knows no rate limits.
 import { writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";

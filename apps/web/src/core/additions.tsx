@@ -40,6 +40,8 @@ export function loadDeferredAdditions(): Promise<void> {
       add(additions);
     }
     changes.notify();
+    // Profiles show this mark, and the browser tests wait for it.
+    performance.mark("parley:later-additions");
   });
   return loading;
 }

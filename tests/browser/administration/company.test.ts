@@ -1,0 +1,301 @@
+// A new administrator's first hour, with a real provider: from an empty cluster to colleagues in
+// it.
+import { readFileSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
+import { TOTP } from "otpauth";
+import type { Page } from "playwright-core";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { ParleyProcess } from "../../harness/command.ts";
+import { TestProvider } from "../../harness/provider.ts";
+import { until } from "../../harness/until.ts";
+import { hasNoViolations } from "../chromium.ts";
+import { stageForTest } from "../stage.ts";
+import { say } from "../steps/composer.ts";
+import {
+  confirming,
+  manage,
+  openAccount,
+  openConsole,
+  openScreen,
+  pickIn,
+} from "../steps/shell.ts";
+
+const PASSWORD = "a long password";
+const LOGO =
+  '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 2 2"><circle cx="1" cy="1" r="1" fill="teal"/></svg>';
+
+const press = (page: Page, name: string) =>
+  page.getByRole("button", { name, exact: true }).last().click();
+const fill = (page: Page, label: string, text: string) =>
+  page.getByLabel(label, { exact: true }).last().fill(text);
+
+async function atProvider(page: Page, name: string): Promise<void> {
+  await fill(page, "Work name", name);
+  await page.keyboard.press("Enter");
+}
+
+/** A new cluster that the boss has set up, and in which Ada has signed on and written. */
+async function company(nodes = 1) {
+  const provider = await TestProvider.start();
+  onTestFinished(() => provider.close());
+  const stage = await stageForTest({ nodes, settings: provider.settings() });
+  // So slow that a client would ask a second node.
+  if (nodes > 1) provider.before = (path) => path === "/token" && delay(1_500);
+  provider.serve(...stage.cluster.nodes.map(({ id }) => stage.originOf(id)));
+  const arrive = async (node = 1): Promise<Page> =>
+    (await stage.arrive("a visitor", { node })).page;
+
+  const boss = await arrive();
+  await fill(boss, "Team name", "Acme");
+  await boss
+    .getByLabel("Logo")
+    .setInputFiles({ name: "logo.svg", mimeType: "image/svg+xml", buffer: Buffer.from(LOGO) });
+  await fill(boss, "Username", "boss");
+  await fill(boss, "Password", PASSWORD);
+  await press(boss, "Create team");
+  const link = await boss.getByLabel("Invite link").inputValue();
+  await press(boss, "Open the chat");
+
+  const ada = await arrive(Math.min(2, nodes));
+  await press(ada, "Continue with Acme ID");
+  await atProvider(ada, "ada");
+  await say(ada, "Hello from the provider");
+  await boss.getByRole("log").getByText("Hello from the provider").waitFor();
+  return { stage, provider, arrive, boss, ada, link };
+}
+
+describe("a company", () => {
+  test("is set up on one screen, and a colleague signs on into its default room", async () => {
+    const { arrive, boss, ada, link } = await company();
+    expect(link).toContain("/join#");
+    await expect.poll(() => ada.title()).toBe("#general · Acme");
+    await openConsole(boss, "Audit log");
+    await boss.getByRole("row", { name: /ada signed in .* single sign-on/ }).waitFor();
+    const visitor = await arrive();
+    await visitor.getByRole("heading", { name: "Acme" }).waitFor();
+    await expect
+      .poll(() => visitor.locator("img").evaluate((it: HTMLImageElement) => it.naturalWidth))
+      .toBe(120);
+  });
+
+  test("a sign-on ends at another node when its own is killed", async () => {
+    const { stage, ada } = await company(3);
+    const { page } = await stage.arrive("bea", { node: 3, hasWorker: true });
+    await page.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
+    await press(page, "Continue with Acme ID");
+    await page.getByLabel("Work name").waitFor();
+    stage.cluster.kill(3);
+    await atProvider(page, "bea");
+    await say(page, "My node is gone");
+    await ada.getByRole("log").getByText("My node is gone").waitFor();
+  });
+
+  test("a terminal signs in by a code", async () => {
+    const { stage, ada } = await company();
+    const env = { XDG_STATE_HOME: stage.cluster.dir };
+    const login = new ParleyProcess(
+      ["login", "--browser", "--server", stage.cluster.addresses.join()],
+      { env },
+    );
+    onTestFinished(() => login.end("SIGKILL"));
+    await expect.poll(() => login.stderr).toContain("enter the code");
+    await ada.goto(`${stage.originOf(1)}/device`);
+    await fill(ada, "Code", login.stderr.trim().slice(-14));
+    await hasNoViolations(ada);
+    await press(ada, "Confirm");
+    await expect.poll(() => login.stdout).toContain("Signed in as ada.");
+  });
+
+  test("the console says that the identity provider is down", async () => {
+    const { provider, boss } = await company();
+    provider.before = () => "down";
+    const row = boss.getByRole("row", { name: /Identity provider Failing since .* on node 1/ });
+    await openConsole(boss, "Overview");
+    await until(async () => {
+      await boss.reload();
+      await boss.getByRole("table", { name: "Outside services" }).waitFor();
+      return await row.isVisible();
+    }, "a probe to fail");
+    await hasNoViolations(boss);
+  });
+
+  test("a custom emoji shows in messages and reactions", async () => {
+    const { boss, ada } = await company();
+    await openConsole(boss, "Emoji");
+    await boss
+      .getByLabel("Add pictures")
+      .setInputFiles({ name: "Ship It.svg", mimeType: "image/svg+xml", buffer: Buffer.from(LOGO) });
+    await boss.getByRole("img", { name: ":ship_it:" }).waitFor();
+    await say(ada, "At 10:30:45 :ship_it: :unknown:");
+    const pictures = ada.getByRole("log").getByRole("img", { name: ":ship_it:" });
+    await pictures.hover();
+    await ada
+      .getByRole("button", { name: /^Add.* reaction/ })
+      .last()
+      .click();
+    await ada.getByRole("gridcell", { name: "ship_it" }).waitFor();
+    await ada.getByRole("gridcell", { name: "ship_it" }).click();
+    await ada.getByRole("button", { name: ":ship_it:, 1" }).getByRole("img").waitFor();
+  });
+
+  test("people save their own data as a zip", async () => {
+    const { ada } = await company();
+    await openAccount(ada, "Security");
+    const [saved] = await Promise.all([ada.waitForEvent("download"), press(ada, "Export my data")]);
+    const zip = readFileSync(await saved.path(), "utf8");
+    expect(zip).toMatch(/^PK.*users\.json.*Hello from the provider.*channels\.json/s);
+    await hasNoViolations(ada);
+  });
+
+  test("retention says what would go, and then it leaves the page", async () => {
+    const { boss, ada } = await company();
+    await openConsole(boss, "Storage");
+    await press(boss, "Retention");
+    await fill(boss, "Days to keep messages", "0.0001");
+    await press(boss, "Save");
+    await boss.getByText(/deleted now/).waitFor();
+    await press(boss, "Delete old messages");
+    await expect.poll(() => ada.getByText("Hello from the provider").count()).toBe(0);
+  });
+
+  test("the console manages people, groups, rooms and calls", async () => {
+    const { stage, arrive, boss, ada } = await company();
+    await openConsole(boss, "People");
+    await press(boss, "Invite people");
+    await fill(boss, "Email addresses", "Gus Ito <gus@example.org>, hal@\ngus@example.org");
+    await boss.getByRole("switch").check();
+    await pickIn(boss, "Rooms", "#gen");
+    await press(boss, "Invite");
+    await boss.getByText("Nobody was invited, because “hal@” isn't an email address.").waitFor();
+    await fill(
+      boss,
+      "Email addresses",
+      "Gus Ito <gus@example.org>, ada@example.com\ngus@example.org",
+    );
+    await hasNoViolations(boss);
+    await press(boss, "Invite");
+    await boss.locator(".invited li", { hasText: "ada@example.com @ada2" }).waitFor();
+    const gus = await arrive();
+    await gus.goto(await boss.getByLabel("Invitation of gus@example.org").inputValue());
+    await gus.getByText("Welcome! boss has invited you. You'll start in #general.").waitFor();
+    await fill(gus, "New password", PASSWORD);
+    await press(gus, "Join the team");
+    await gus.getByRole("link", { name: "general", exact: true }).waitFor();
+    await boss.keyboard.press("Escape");
+    await press(boss, "Name");
+    await expect
+      .poll(() => boss.locator("td a").allTextContents())
+      .toEqual(["ada", "ada2", "boss", "Gus Ito"]);
+    await boss.getByLabel("Select ada2").check();
+    await confirming(boss, () => press(boss, "Deactivate"));
+    await boss.getByRole("row", { name: /ada2.* Guest Deactivated/ }).waitFor();
+    await boss.getByRole("link", { name: "Gus Ito" }).click();
+    await boss.reload();
+    await boss.locator(".facts div", { hasText: /Invited by.*boss/ }).waitFor();
+    await openScreen(boss, "Groups");
+    await press(boss, "New group");
+    await fill(boss, "Name", "backend");
+    await pickIn(boss, "People", "@ada");
+    await pickIn(boss, "People", "Gus I");
+    await press(boss, "Save");
+    await boss.getByRole("row", { name: /backend/ }).waitFor();
+    await say(ada, "@backend, lunch?");
+    await ada.locator(".mentioned", { hasText: /^@backend$/ }).waitFor();
+    await openScreen(boss, "Rooms");
+    // Nothing changes while a name is unknown.
+    await manage(boss, "general", "Remove people");
+    await pickIn(boss, "People and groups", "Gus");
+    await fill(boss, "People and groups", "ada Becker");
+    await press(boss, "Remove people");
+    await boss.getByRole("status").getByText("Choose “ada Becker” from the suggestions").waitFor();
+    await boss.getByRole("row", { name: "#general 4", includeHidden: true }).waitFor();
+    await fill(boss, "People and groups", "");
+    await press(boss, "Remove people");
+    await boss.getByRole("row", { name: "#general 3" }).waitFor();
+    await openScreen(boss, "Team");
+    await fill(boss, "Meeting link", `${stage.originOf(1)}/livez?{id}`);
+    await boss.getByText("Not saved yet.").waitFor();
+    await boss.keyboard.press("Enter");
+    const [meeting] = await Promise.all([
+      ada.context().waitForEvent("page"),
+      press(ada, "Start a call"),
+    ]);
+    await ada.getByRole("log").getByText(`Join my call: ${meeting.url()}`).waitFor();
+    await meeting.close();
+    await openScreen(boss, "Rooms");
+    await manage(boss, "general", "Edit room");
+    await boss.getByRole("switch", { name: /Only admins post/ }).check();
+    await press(boss, "Save");
+    await ada.getByText("Only admins post here.").waitFor();
+    for (const tab of [
+      "Overview",
+      "People",
+      "Rooms",
+      "Groups",
+      "Team",
+      "Sign-in",
+      "Storage",
+      "Integrations",
+      "Audit log",
+    ]) {
+      await openScreen(boss, tab);
+      await hasNoViolations(boss, tab);
+    }
+    await openScreen(boss, "Storage");
+    const quota = boss.getByLabel("Space for all files");
+    await expect.poll(() => quota.inputValue()).toBe("8");
+    await quota.fill("");
+    await quota.press("Enter");
+    await boss.getByText("Saved.").first().waitFor();
+    await openScreen(boss, "Overview");
+    await boss.getByText("no limit").waitFor();
+    await openScreen(boss, "Audit log");
+    const [download] = await Promise.all([
+      boss.waitForEvent("download"),
+      press(boss, "Export CSV"),
+    ]);
+    expect(readFileSync(await download.path(), "utf8")).toContain('"boss","room.rules"');
+    await openScreen(boss, "People");
+    await confirming(boss, () => manage(boss, "ada", "Admin"));
+    await ada.getByRole("link", { name: "Administration" }).waitFor();
+    await confirming(boss, () => manage(boss, "ada", "Deactivate"));
+    await press(ada, "Continue with Acme ID");
+    await ada.getByText("The account ada is deactivated.").waitFor();
+  });
+
+  test("the owner connects, turns passwords off, and gets in while the provider is down", async () => {
+    const { provider, arrive, boss } = await company();
+    await openConsole(boss, "Sign-in");
+    await openAccount(boss, "Security");
+    await press(boss, "Add second factor");
+    await press(boss, "Connect");
+    await atProvider(boss, "chief");
+    await fill(boss, "Password", PASSWORD);
+    await press(boss, "Connect");
+    await boss.getByText("Your account is connected.").waitFor();
+    await openScreen(boss, "Sign-in");
+    await confirming(boss, () => boss.getByRole("switch", { name: /Allow passwords/ }).click());
+    await boss.getByText("Saved.").waitFor();
+    provider.before = () => "down";
+    const withPassword = async () => {
+      const page = await arrive();
+      await press(page, "Admins: use a password");
+      await fill(page, "Username or email address", "boss");
+      await fill(page, "Password", PASSWORD);
+      await press(page, "Sign in");
+      return page;
+    };
+    const first = await withPassword();
+    const secret = ((await first.locator(".factor code").textContent()) ?? "").replaceAll(" ", "");
+    await hasNoViolations(first);
+    await fill(first, "Code", new TOTP({ secret }).generate());
+    await press(first, "Sign in");
+    const [recoveryCode = ""] = ((await first.locator(".factor pre").textContent()) ?? "").split(
+      "\n",
+    );
+    const second = await withPassword();
+    await fill(second, "Code", recoveryCode);
+    await press(second, "Sign in");
+    await second.getByRole("link", { name: "Administration" }).waitFor();
+  });
+});

@@ -1,0 +1,664 @@
+// The message field: formats, pastes, commands, mentions and drafts.
+
+import { LIMITS, newSecret, type ParleyClient } from "@parley/client";
+import type { Locator, Page } from "playwright-core";
+import { describe, expect, test } from "vitest";
+import { hasNoViolations, isReadable, type Person, PHONE, TOUCH_PHONE } from "../chromium.ts";
+import { createRooms, inTurns, OWNER } from "../sdk-person.ts";
+import { stageForFile } from "../stage.ts";
+import { composer, editor, say, textIn } from "../steps/composer.ts";
+import { actOn, delivered } from "../steps/messages.ts";
+import { openAccount } from "../steps/shell.ts";
+import { choose } from "../with-files.ts";
+
+const stage = stageForFile();
+
+/** Someone in a room of their own. */
+async function writer(name: string) {
+  const client = await stage.client(name);
+  const person = await stage.browserOf(client, { room: `${name}-desk` });
+  const roomId = await stage.enter(client, `${name}-desk`);
+  const { page } = person;
+  const field = composer(page);
+  const button = (label: string) => page.getByRole("button", { name: label, exact: true });
+  const holds = (text: string) => expect.poll(() => textIn(field)).toBe(text);
+  /** Presses a key and checks the resulting text. */
+  const press = (key: string, text: string) => page.keyboard.press(key).then(() => holds(text));
+  const history = async () => (await client.call("history", { roomId })).messages;
+  const sent = async () => (await history()).map(({ body }) => body);
+  const last = async () => (await history()).at(-1);
+  return { client, person, last, roomId, page, field, button, holds, press, history, sent };
+}
+
+/** Fills the real clipboard. The value for `image/png` is a colour. */
+async function copy(page: Page, contents: Record<string, string>, times = 1): Promise<void> {
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+  const png = [...(await picture(page, contents["image/png"] ?? "red"))];
+  await page.evaluate(
+    (given) => {
+      const blobs = Object.entries(given.contents).map(([type, text]) => {
+        const part = type === "image/png" ? new Uint8Array(given.png) : text.repeat(given.times);
+        return [type, new Blob([part], { type })];
+      });
+      return navigator.clipboard.write([new ClipboardItem(Object.fromEntries(blobs))]);
+    },
+    { contents, png, times },
+  );
+}
+
+async function picture(page: Page, colour: string): Promise<Buffer> {
+  const url = await page.evaluate((fillStyle) => {
+    const canvas = document.createElement("canvas");
+    const context = canvas.getContext("2d");
+    if (context) Object.assign(context, { fillStyle }).fillRect(0, 0, 300, 150);
+    return canvas.toDataURL();
+  }, colour);
+  return Buffer.from(url.split(",")[1] ?? "", "base64");
+}
+
+/** The keys that confirm and abandon a word in an input method, as Safari reports them. */
+async function inputMethodKeys(field: Locator): Promise<void> {
+  for (const key of ["Enter", "Escape"])
+    await field.dispatchEvent("keydown", { key, keyCode: 229 });
+}
+
+/** Attaches a file that can't be read until the returned function is called, as on a slow drive. */
+async function chooseSlow(page: Page, name: string): Promise<() => Promise<void>> {
+  const gate = await page.evaluateHandle(() => {
+    const opened = Promise.withResolvers<void>();
+    File.prototype.arrayBuffer = function () {
+      return opened.promise.then(() => Blob.prototype.arrayBuffer.call(this));
+    };
+    return opened;
+  });
+  await choose(page, { name, mimeType: "text/plain", buffer: Buffer.from(name) });
+  return () => gate.evaluate(({ resolve }) => resolve());
+}
+
+describe("the composer", () => {
+  test("formats by key and button, continues lists, and undoes each step", async () => {
+    const { page, field, button, holds, press } = await writer("fenna");
+    await field.pressSequentially("tea");
+    await page.keyboard.press("Control+a");
+    await press("Control+b", "**tea**");
+    await press("Control+i", "**_tea_**");
+    await press("Control+z", "**tea**");
+    await press("Control+z", "tea");
+    await page.keyboard.press("Control+a");
+    await press("Control+k", "[tea](url)");
+    await press("Control+z", "tea");
+    await button("Numbered list").click();
+    await holds("1. tea");
+    await page.keyboard.press("End");
+    await press("s", "1. teas");
+    await press("Shift+Enter", "1. teas\n2. ");
+    await press("Control+z", "1. teas");
+    await press("Shift+Enter", "1. teas\n2. ");
+    await press("Shift+Enter", "1. teas\n\n");
+    for (const key of ["Tab", "ArrowRight"]) await page.keyboard.press(key);
+    await press("Enter", "1. teas\n\n__");
+    await page.keyboard.press("Control+k");
+    await page.getByRole("dialog").getByRole("combobox").waitFor();
+  });
+
+  test("shows formats and chips while one types, edits without a change, and can be a plain box", async () => {
+    const { client, roomId, page, field, holds, history } = await writer("solveig");
+    await client.call("updateProfile", { displayName: "Solveig Berg" });
+    const typed =
+      "**big** _news_ for @solveig in #solveig-desk, 2*3*4 `@solveig` [a](https://x.org) ";
+    await field.pressSequentially(typed);
+    await holds(typed);
+    const look = (selector: string, property: string) =>
+      field
+        .locator(selector)
+        .first()
+        .evaluate((it, name) => getComputedStyle(it).getPropertyValue(name), property);
+    expect(await look(".as-strong", "font-weight")).toBe("700");
+    expect(await look("[class*=marks]", "font-size")).toBe("0px");
+    expect(await field.locator("[class*=chip]").allTextContents()).toEqual([
+      "@solveig",
+      "#solveig-desk",
+    ]);
+    expect(await field.locator(".named-chip").getAttribute("data-name")).toBe("@Solveig Berg");
+    await isReadable(page, "the editor");
+    await page.keyboard.press("Control+Home");
+    await expect.poll(() => look("[class*=marks]", "font-size")).not.toBe("0px");
+    await field.fill("");
+    for (const words of ["say ", "hello ", "world "]) {
+      await page.keyboard.type(words);
+      await page.keyboard.press("Control+b");
+    }
+    await page.keyboard.press("Backspace");
+    await holds("say **hello** world ");
+    for (const key of ["ArrowLeft", "Shift+ArrowLeft", "Control+i"]) await page.keyboard.press(key);
+    await holds("say **hello** _world_ ");
+    await field.fill("");
+
+    const odd = "* not\u00a0a list\n\n\n  \\*x\\*\t<b>&amp;</b>  **un**even";
+    await client.send(roomId, odd);
+    await page.locator(".message").waitFor();
+    await field.press("ArrowUp");
+    await editor(page).pressSequentially("!\n");
+    await expect.poll(history).toMatchObject([{ body: `${odd}!` }]);
+
+    await field.fill("**kept**");
+    const cursor = await field.evaluate((it: HTMLTextAreaElement) => {
+      it.blur();
+      getSelection()?.removeAllRanges();
+      it.focus();
+      return it.selectionStart;
+    });
+    expect(cursor, "the cursor is back before the next key can come").toBe(8);
+    await openAccount(page);
+    await page.getByLabel("Show formatting while I type").uncheck();
+    await page.keyboard.press("Escape");
+    await page.locator(".composer textarea").press("Control+a");
+    await page.keyboard.press("Control+i");
+    await holds("_**kept**_");
+    await page.keyboard.press("Control+z");
+    await page.reload();
+    expect(await page.locator(".composer textarea").inputValue()).toBe("**kept**");
+  });
+
+  test("completes people, rooms and emoji, and leaves input methods alone", async () => {
+    const hugo = await stage.client("hml");
+    await hugo.call("updateProfile", { displayName: "Hugo Müller-Lüdenscheidt" });
+    await stage.enter(hugo, "gesa-desk");
+    const { page, field, button, holds, press, sent } = await writer("gesa");
+    // The emoji have not loaded yet.
+    await field.pressSequentially(":tada: first\n");
+    await expect.poll(sent).toEqual(["🎉 first"]);
+    await holds("");
+    for (const typed of ["@mül", "@luden", "@Hugo Mu"]) {
+      await field.fill(typed);
+      await page.getByRole("option", { name: "Hugo Müller" }).waitFor();
+      await inputMethodKeys(field);
+      await press("Enter", "@hml ");
+      await press("Control+z", typed);
+    }
+    await field.fill("@");
+    await isReadable(page, "suggestions");
+    await field.fill("see #ges");
+    await page.getByRole("option", { name: "#gesa-desk" }).click();
+    await page.keyboard.type(":fire: a");
+    await holds("see #gesa-desk 🔥 a");
+    await button("Emoji").click();
+    await page.getByRole("gridcell").first().waitFor();
+    await page.getByLabel("Search emoji").fill("hedgehog");
+    await expect.poll(() => page.getByRole("gridcell").count()).toBe(1);
+    await inputMethodKeys(page.getByLabel("Search emoji"));
+    await press("Enter", "see #gesa-desk 🔥 a🦔");
+    await press("Control+z", "see #gesa-desk 🔥 a");
+    expect(await sent()).toHaveLength(1);
+  });
+
+  test("pastes cells as a table, a picture as a picture and 10 MB as files", async () => {
+    const { page, field, button, press, history } = await writer("ilka");
+    const cells = "City\tQ1\nMünchen\t90\n";
+    const table = "| City | Q1 |\n| --- | --- |\n| München | 90 |\n\n";
+    await copy(page, { "text/plain": cells, "text/html": "<table></table>", "image/png": "red" });
+    await field.pressSequentially("Sales");
+    await press("Control+v", `Sales\n\n${table}`);
+    await press("Control+z", "Sales");
+    await press("Control+Shift+v", `Sales${cells}`);
+    expect(await page.locator(".uploads").count()).toBe(0);
+    await field.fill("");
+    await copy(page, { "text/plain": "&lt;\t<b>\n" }, 500);
+    const row = "| &lt; | <b> |\n";
+    await press("Control+v", `${row}| --- | --- |\n${row.repeat(499)}\n`);
+    await press("Control+z", "");
+    await copy(page, { "text/plain": cells });
+    await press("Control+v", table);
+    await press("Enter", "");
+    await page.getByRole("cell", { name: "München" }).waitFor();
+    await copy(page, { "text/plain": "\tgo()\n\tstop() :tada:" });
+    await press("Control+v", "\tgo()\n\tstop() 🎉");
+    await field.fill("");
+    await copy(page, { "image/png": "teal" });
+    await press("Control+v", "");
+    await page.locator(".uploads img").waitFor();
+    await copy(page, { "text/plain": `${"x".repeat(99)}\n` }, 100_000);
+    await press("Control+v", "");
+    await button("Attach as file").click();
+    await button("Send").click();
+    const sizes = async () => (await history())[1]?.attachments.slice(1).map(({ size }) => size);
+    await expect.poll(sizes).toEqual([8_388_600, 1_611_400]);
+  });
+
+  test("sends fifty pictures as messages of eight, even from another room", async () => {
+    const { page, history, sent } = await writer("jorun");
+    const buffer = await picture(page, "steelblue");
+    const names = Array.from({ length: 50 }, (_, at) => `${at}.png`);
+    await choose(page, ...names.map((name) => ({ name, mimeType: "image/png", buffer })));
+    await page.getByText("50 files will be sent as 7 messages.").waitFor();
+    await expect.poll(() => page.locator(".uploads img").count()).toBe(50);
+    await hasNoViolations(page);
+    await say(page, "holiday");
+    await say(page, "/create jorun-attic");
+    await expect.poll(sent).toEqual(["holiday", "", "", "", "", "", ""]);
+    const files = (await history()).map(({ attachments }) => attachments.map(({ name }) => name));
+    expect(files.map(({ length }) => length)).toEqual([8, 8, 8, 8, 8, 8, 2]);
+    expect(files.flat()).toEqual(names);
+  });
+
+  test("frees the field while a message waits for its upload, whichever room is open by then", async () => {
+    const { client, page, field, holds, history, sent } = await writer("oddny");
+    await createRooms(client, ["oddny-shed"]);
+    const link = (name: string) => page.getByRole("navigation").getByRole("link", { name });
+    const visit = async (name: string) => {
+      await link(name).click();
+      await page.getByRole("heading", { name }).waitFor();
+    };
+    const notice = page.getByText("will be sent when the upload finishes");
+    const sendAndLeave = async (text: string) => {
+      const finish = await chooseSlow(page, `${text}.txt`);
+      await field.pressSequentially(`${text}\n`);
+      await notice.waitFor();
+      await visit("oddny-shed");
+      return finish;
+    };
+    await say(page, "plans?");
+    await actOn(page.locator(".message"), "Reply");
+    let finish = await sendAndLeave("away");
+    await field.fill("away too");
+    await finish();
+    const away = { body: "away", replyToSeq: 1, attachments: [{ name: "away.txt" }] };
+    await expect.poll(history).toMatchObject([{}, away]);
+    await link("oddny-desk Draft").waitFor({ state: "detached" });
+    await holds("away too");
+    await visit("oddny-desk");
+    await holds("");
+
+    finish = await sendAndLeave("back");
+    await visit("oddny-desk");
+    await page.locator(".waiting-messages", { hasText: "back.txt" }).waitFor();
+    await say(page, "lunch at 12?");
+    await field.fill("and then");
+    await finish();
+    await expect.poll(sent).toEqual(["plans?", "away", "lunch at 12?", "back"]);
+    await holds("and then");
+
+    await field.fill("");
+    finish = await sendAndLeave("wait");
+    await visit("oddny-desk");
+    await hasNoViolations(page);
+    await page.getByRole("button", { name: "Back to draft" }).click();
+    await holds("wait");
+    await page.locator(".composer .uploads", { hasText: "wait.txt" }).waitFor();
+    // An upload ends with its page. The words stay.
+    await field.press("Enter");
+    await holds("");
+    await page.reload();
+    await holds("wait");
+    expect(await sent()).toHaveLength(4);
+  });
+
+  test("a paste from a document keeps its links, lists and emphasis, and loads nothing", async () => {
+    const { page, field, press } = await writer("ragnhild-p");
+    const asked: string[] = [];
+    page.on("request", (request) => request.url().includes("tracker") && asked.push(request.url()));
+    const html = `<h2>Offer</h2><p>Now <s>40</s> <b>35 EUR</b>, see <a href="https://example.org/a">terms</a>.</p>
+      <ol><li>Sign<ul><li><i>twice</i></li></ul></li><li>Pay</li></ol>
+      <img src="/tracker.png" onerror="alert(1)"><script>alert(2)</script>`;
+    await copy(page, { "text/plain": "Offer Now 40 35 EUR", "text/html": html });
+    await field.focus();
+    await press(
+      "Control+v",
+      "## Offer\n\nNow ~~40~~ **35 EUR**, see [terms](https://example.org/a).\n\n1. Sign\n   - _twice_\n2. Pay",
+    );
+    await press("Control+z", "");
+    await press("Control+Shift+v", "Offer Now 40 35 EUR");
+    await copy(page, { "text/plain": "https://example.org/b" });
+    await page.keyboard.press("Control+a");
+    await press("Control+v", "[Offer Now 40 35 EUR](https://example.org/b)");
+    await field.fill("");
+    const merged = `<table><tr><th>A<th>B<th>C<tr><td rowspan=2>10<sup>6</sup><td colspan=2>这是<b>重要</b>的
+      <tr><td><code>a\`b</code><td>4</table>`;
+    await copy(page, { "text/plain": "cells", "text/html": merged });
+    const rows = ["A | B | C", "--- | --- | ---", "10^6 | 这是**重要**的 | ", " | `` a`b `` | 4"];
+    await press("Control+v", rows.map((row) => `| ${row} |`).join("\n"));
+    await field.fill("");
+    await copy(page, { "text/plain": "plain", "text/html": "<b>x</b> ".repeat(600_000) });
+    await press("Control+v", "plain");
+    expect(asked).toEqual([]);
+  });
+
+  test("runs commands, and posts an unknown one only on request", async () => {
+    const { page, field, button, press, sent } = await writer("kaisa");
+    const guest = await stage.client("lauri");
+    await guest.call("updateProfile", { displayName: "Lauri Virta" });
+    await stage.enter(guest, "lauri-sauna");
+    await field.fill("/");
+    await press("Enter", "/help ");
+    await press("Enter", "");
+    await page.getByRole("dialog", { name: "Commands" }).waitFor();
+    await hasNoViolations(page);
+    await page.keyboard.press("Escape");
+    for (const [line, problem] of [
+      ["/invite", "Usage: /invite @person"],
+      ["/dm no-such-one a secret", "no-such-one"],
+      ["/hlep me", "/hlep isn't a command"],
+    ] as const) {
+      await field.fill(line);
+      await field.press("Enter");
+      await page.getByRole("alert").filter({ hasText: problem }).waitFor();
+      expect(await textIn(field)).toBe(line);
+    }
+    await press("Enter", "/hlep me");
+    expect(await sent()).toEqual([]);
+    await button("Send as message").click();
+    await delivered(page, "/hlep me");
+    const lines = ["//help", "/etc/hosts", "/topic Plans", "/star", "/mute", "/name Kaisa K"];
+    for (const line of [...lines, "/rename kaisa-den"]) await say(page, line);
+    await page.getByRole("heading", { name: "kaisa-den" }).waitFor();
+    await page.locator(".topic", { hasText: "Plans" }).waitFor();
+    await field.fill("/invite @laur");
+    await page.getByRole("option", { name: "lauri" }).click();
+    await press("Enter", "");
+    await page.getByText(/Lauri Virta\W+was added/).waitFor();
+    await say(page, "/dm @lauri psst");
+    await delivered(page, "psst");
+    await say(page, "/join #lauri-sauna");
+    await page.getByRole("heading", { name: "lauri-sauna" }).waitFor();
+    await field.pressSequentially("/leave\n");
+    await page.getByRole("alertdialog").getByRole("button", { name: "Leave" }).click();
+    await page.getByRole("link", { name: "lauri-sauna" }).waitFor({ state: "detached" });
+    expect(await sent()).toEqual(["/hlep me", "/help", "/etc/hosts"]);
+  });
+
+  test("has commands for status, profiles, saved messages and groups", async () => {
+    const { client, roomId, page, field, press } = await writer("petra");
+    for (const displayName of ["Quirin", "Rosalba"]) {
+      const other = await stage.client(displayName.toLowerCase());
+      await other.call("updateProfile", { displayName });
+    }
+    const status = async () => {
+      const now = (await client.call("getAccount")).account?.status;
+      return now && [now.emoji, now.text, Math.round((now.untilMs - Date.now()) / 3_600_000)];
+    };
+    for (const [typed, expected] of [
+      ["/status :palm_tree: Away for 7d", ["🌴", "Away", 168]],
+      ["/status off", undefined],
+      ["/my-status 🇩🇪", ["🇩🇪", "", 24]],
+      ["/my-status Leave for 3 Months", ["", "Leave", 90 * 24]],
+      ["/my-status clear", undefined],
+      ["/my-status Out for lunch for 120 min", ["", "Out for lunch", 2]],
+    ] as const) {
+      await say(page, typed);
+      await page.getByText(expected ? "Status set until" : "Status cleared.").waitFor();
+      await expect.poll(status).toEqual(expected);
+    }
+    const { seq } = (await client.send(roomId, "worth keeping")).message;
+    await client.call("saveMessage", { roomId, seq, saved: true });
+    await delivered(page, "worth keeping");
+    for (const [line, hasText] of [
+      ["/whois petra", "Out for lunch"],
+      ["/my-status", "Set a status"],
+      ["/help", "/whois"],
+    ] as const) {
+      await say(page, line);
+      await page.getByRole("dialog").filter({ hasText }).waitFor();
+      await page.keyboard.press("Escape");
+      await page.locator(".composer [data-field]:focus").waitFor();
+    }
+    await composer(page).fill("/saved");
+    await composer(page).press("Enter");
+    await page.locator(".saved-list", { hasText: "worth keeping" }).waitFor();
+    await page.goBack();
+    for (const [line, hasText] of [
+      ["/my-status Gone for 99999d", /year|365/],
+      ["/dm quirin, rosalba must not read this", "Usage"],
+      ["/dm @quirin @rosalba hello", "Usage"],
+      ["/dm quirin,no-such-one hello", "no-such-one"],
+    ] as const) {
+      await field.fill(line);
+      await field.press("Enter");
+      await page.getByRole("alert").filter({ hasText }).waitFor();
+      expect(await textIn(field)).toBe(line);
+    }
+    await field.fill("/dm @quirin, @rosal");
+    await page.getByRole("option", { name: "Rosalba" }).click();
+    await page.keyboard.type("hello, both");
+    await press("Enter", "");
+    await delivered(page, "hello, both");
+    expect(await field.getAttribute("aria-placeholder")).toBe("Message Quirin, Rosalba");
+    await say(page, "/leave");
+    await page.getByText("you can /mute it").waitFor();
+  });
+
+  test("keeps an edit through a refusal, and a change or deletion elsewhere", async () => {
+    const { client, roomId, page, field, history, sent } = await writer("maren");
+    await say(page, "first");
+    await delivered(page, "first");
+    await field.press("ArrowUp");
+    // Servers refuse a message with nothing visible in it.
+    await editor(page).fill("\u200b");
+    await editor(page).press("Enter");
+    await page.locator(".message-editor").getByRole("alert").waitFor();
+    expect(await textIn(editor(page))).toBe("\u200b");
+    await editor(page).fill("mine");
+    await inputMethodKeys(editor(page));
+    const { seq = 0, version: expectedVersion = 0 } = (await history())[0] ?? {};
+    await client.call("edit", { roomId, seq, body: "theirs", expectedVersion });
+    await page.getByText("Saving replaces: theirs").waitFor();
+    await isReadable(page, "the editor");
+    await editor(page).press("Enter");
+    await editor(page).waitFor({ state: "detached" });
+    expect(await sent()).toEqual(["mine"]);
+    await field.press("ArrowUp");
+    await editor(page).fill("too late");
+    await client.call("delete", { roomId, seqs: [seq] });
+    await expect.poll(() => textIn(field)).toBe("too late");
+  });
+
+  test("works by touch on a phone", async () => {
+    const client = await stage.client("nele");
+    const roomId = await stage.enter(client, "nele-desk");
+    const device = { ...TOUCH_PHONE, viewport: { ...PHONE, width: 320 } };
+    const { page } = await stage.browserOf(client, { room: "nele-desk", device });
+    const tap = (name: string) => page.getByRole("button", { name, exact: true }).tap();
+    await tap("Formatting");
+    const spare = await composer(page).evaluate((field: HTMLTextAreaElement) => {
+      const { font, paddingLeft } = getComputedStyle(field);
+      const pen = document.createElement("canvas").getContext("2d") as CanvasRenderingContext2D;
+      const { width } = Object.assign(pen, { font }).measureText(field.ariaPlaceholder ?? "");
+      return field.clientWidth - 2 * Number.parseFloat(paddingLeft) - width;
+    });
+    expect(spare, "room beside the placeholder").toBeGreaterThan(0);
+    await tap("Bulleted list");
+    await page.keyboard.type("milk\n@ne");
+    await page.getByRole("option", { name: "nele" }).tap();
+    await isReadable(page, "the formatting bar on a phone");
+    await tap("Emoji");
+    await page.getByRole("gridcell", { name: "thumbs up" }).tap();
+    await tap("Send");
+    await expect
+      .poll(() => client.call("history", { roomId }))
+      .toMatchObject({ messages: [{ body: "- milk\n- @nele 👍" }] });
+  });
+});
+
+const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
+const option = (page: Page, name: string | RegExp) => page.getByRole("option", { name });
+const file = (name: string) => ({ name, mimeType: "text/plain", buffer: Buffer.from(name) });
+
+/** Returns the new account's id. */
+async function colleague(username: string, displayName: string, roomId?: number): Promise<number> {
+  const client = await stage.client(username);
+  const { account } = await client.call("updateProfile", { displayName });
+  if (roomId !== undefined) await client.call("joinRoom", { roomId });
+  return account?.id ?? 0;
+}
+
+async function onPhone(person: Person): Promise<Page> {
+  const device = { ...TOUCH_PHONE, permissions: ["clipboard-read", "clipboard-write"] };
+  return (await stage.returns(person.name, { room: `${person.name}-desk`, device })).page;
+}
+
+/** Accounts without passwords, which are cheap to make. */
+async function fill(owner: ParleyClient, roomId: number, count: number): Promise<void> {
+  const usernames = Array.from({ length: count }, (_, at) => `zz-extra${at}`);
+  await inTurns(usernames, async (username) => {
+    await owner.call("createAccount", { username, secret: newSecret() });
+    await owner.call("inviteMember", { roomId, username });
+  });
+}
+
+describe("mentions and drafts", () => {
+  test("a draft with its file and reply target is one in two tabs, and after a reload", async () => {
+    const { person, page, last, holds } = await writer("wenke");
+    await say(page, "which flour?");
+    await actOn(page.locator(".message"), "Reply");
+    const other = await person.tab(page.url());
+    await other.getByText("Replying to wenke: which flour?").waitFor();
+    await composer(page).fill("rye");
+    await choose(page, file("rye.txt"), file("oats.txt"));
+    await expect.poll(() => textIn(composer(other))).toBe("rye");
+    await button(other, "Remove oats.txt").click();
+    await composer(other).fill("rye, mostly");
+    await holds("rye, mostly");
+    await expect.poll(() => page.locator(".uploads bdi").allTextContents()).toEqual(["rye.txt"]);
+    await other.locator(".uploads", { hasText: "rye.txt" }).waitFor();
+    await other.reload();
+    await other.getByText("Replying to wenke: which flour?").waitFor();
+    await composer(other).press("Enter");
+    const sent = { body: "rye, mostly", replyToSeq: 1, attachments: [{ name: "rye.txt" }] };
+    await expect.poll(last).toMatchObject(sent);
+    await holds("");
+    await expect.poll(() => page.locator(".composer :is(.uploads, .note)").count()).toBe(0);
+  });
+
+  test("with full storage a draft is kept, whatever another tab writes, and says so", async () => {
+    const { person, page, last, holds } = await writer("wiebke");
+    const other = await person.tab(page.url());
+    await composer(other).fill("short");
+    await holds("short");
+    await page.evaluate(() => {
+      for (let [size, at] = [2 ** 22, 0]; size >= 1; at += 1) {
+        try {
+          localStorage.setItem(`filler${at}`, "x".repeat(size));
+        } catch {
+          size = Math.floor(size / 2);
+        }
+      }
+    });
+    const long = "a long thought ".repeat(20).trim();
+    await composer(page).fill(long);
+    await page.getByText(/storage is full.*drafts/).waitFor();
+    await composer(other).press("Enter");
+    await delivered(page, "short");
+    await composer(page).press("Enter");
+    await expect.poll(last).toMatchObject({ body: long });
+  });
+
+  test("only one's own prose mentions, and whoever was not reached is named", async () => {
+    const { client, person, page, roomId, last, holds } = await writer("walda");
+    const [baker, okafor] = await Promise.all([
+      colleague("tomm", "Tomm Baker", roomId),
+      colleague("tokafor", "Tomm Okafor", roomId),
+      colleague("jonask", "Jonas Krahl"),
+    ]);
+    const marked = () =>
+      page.locator(".message[data-seq]").last().locator(".mentioned").allTextContents();
+    await say(page, "> @room @tomm\n`@tomm` \\@room https://a.example/@tomm 请＠tokafor看");
+    await expect.poll(last).toMatchObject({ mentions: [okafor], mentionsRoom: false });
+    await expect.poll(marked).toEqual(["@Tomm Okafor"]);
+    await say(page, "@Tomm Okafor thanks, ok...@tomm Baker too");
+    await delivered(page, "@Tomm Okafor thanks, ok...@Tomm Baker too");
+    expect(await last()).toMatchObject({ mentions: [okafor, baker] });
+    await client.send(roomId, "@Tomm Baker, from a script");
+    await delivered(page, "@Tomm Baker, from a script");
+
+    await composer(page).pressSequentially("请＠oka");
+    await option(page, "Tomm Okafor").click();
+    await holds("请@tokafor ");
+    await composer(page).fill("@chann");
+    await option(page, "@channel").waitFor();
+    await page.keyboard.type("\n*standup* ~now~ in room :30\n");
+    await expect
+      .poll(last)
+      .toMatchObject({ mentionsRoom: true, body: expect.stringMatching(/:30$/) });
+    await expect.poll(marked).toEqual(["@channel"]);
+    expect(await page.locator(".body :is(strong, del)").allTextContents()).toEqual([
+      "standup",
+      "now",
+    ]);
+    expect(await page.locator(".unreached").count()).toBe(0);
+
+    await composer(page).pressSequentially("@krah");
+    await option(page, /Jonas Krahl.*not in this room/).waitFor();
+    await page.keyboard.type("\ncan you look?\n");
+    await page.getByText("Jonas Krahl isn't in this room").waitFor();
+    await isReadable(page, "the notice");
+    await page.keyboard.press("Shift+Tab");
+    await page.keyboard.press("Enter");
+    await page.locator(".unreached").waitFor({ state: "detached" });
+    await page.locator(".composer [data-field]:focus").waitFor();
+
+    const phone = await onPhone(person);
+    await composer(phone).fill("@jonask again");
+    await button(phone, "Send").tap();
+    await button(phone, "Add to room").waitFor();
+    await hasNoViolations(phone);
+    await button(phone, "Add to room").tap();
+    await phone.getByText("Added Jonas Krahl.").waitFor();
+    await say(page, "@jonask welcome");
+    await expect.poll(marked).toEqual(["@Jonas Krahl"]);
+  });
+
+  test("in a large room every member is offered, and a refused @room says so", async () => {
+    const owner = await stage.returningClient(OWNER);
+    const roomId = await stage.enter(owner, "wilma-desk");
+    await fill(owner, roomId, LIMITS.membersPageMax);
+    const zoe = await colleague("zwq", "Zoë Quandt", roomId);
+    await colleague("zwgone", "Zoë Quast", roomId);
+    await owner.call("setAccountActive", { username: "zwgone", active: false });
+    const { page, last } = await writer("wilma");
+    await composer(page).pressSequentially("@zoe qua");
+    await option(page, "Zoë Quandt").waitFor();
+    expect(await page.getByRole("option").count()).toBe(1);
+    await say(page, "@Zoë Quandt, @zwgone and @here: lunch");
+    await expect
+      .poll(last)
+      .toMatchObject({ mentions: [zoe, expect.anything()], mentionsRoom: false });
+    await page.getByText(/Zoë Quast is deactivated.*The room wasn't notified/).waitFor();
+    await owner.call("deleteRoom", { roomId });
+  });
+
+  test("an edit removes a file or the words, and code is copied by key and touch", async () => {
+    const { client, person, page, roomId, last } = await writer("wilhelmina");
+    await choose(page, file("right.txt"), file("wrong.txt"));
+    await say(page, "the files");
+    await delivered(page, "the files");
+    await composer(page).press("ArrowUp");
+    await editor(page).fill("the file, @wilhelmina");
+    await page.getByText("won't notify anyone").waitFor();
+    await isReadable(page, "the editor with files");
+    await page.keyboard.press("Shift+Tab");
+    await page.keyboard.press("Enter");
+    await editor(page).fill("the file");
+    await page.keyboard.press("Enter");
+    const attachments = [{ name: "right.txt" }];
+    await expect.poll(last).toMatchObject({ body: "the file", attachments });
+    await page.locator(".body > p + .edited + .files").waitFor();
+    await composer(page).press("ArrowUp");
+    await editor(page).fill("");
+    await page.keyboard.press("Enter");
+    await expect.poll(last).toMatchObject({ body: "", attachments });
+
+    const code = "make all\n  # *now*";
+    await client.send(roomId, `Run this:\n\`\`\`sh\n${code}\n\`\`\``);
+    await person.context.grantPermissions(["clipboard-read", "clipboard-write"]);
+    const copied = async (from: Page) => {
+      await from.locator(".code").getByText("Copied.").waitFor();
+      expect(await from.evaluate(() => navigator.clipboard.readText())).toBe(code);
+      await from.evaluate(() => navigator.clipboard.writeText(""));
+    };
+    await button(page, "Copy code").press("Enter");
+    await copied(page);
+    const phone = await onPhone(person);
+    await button(phone, "Copy code").tap();
+    await copied(phone);
+    await hasNoViolations(phone);
+  });
+});

@@ -1,3 +1,0 @@
-import { sharedStage } from "./stage.ts";
-
-export const stage = sharedStage();

@@ -1,0 +1,177 @@
+// The main journey in Firefox and WebKit. All other tests of the page run in Chromium.
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { crc32, deflateSync } from "node:zlib";
+import { expect, onTestFinished, test } from "vitest";
+import type { DevCluster } from "../../harness/dev-cluster.ts";
+import { quietCluster } from "../quiet-cluster.ts";
+import { GREETING, haveGeneral, haveOwner, sdkPerson } from "../sdk-person.ts";
+import type { Engine } from "./engines/engine.ts";
+import { firefox } from "./engines/firefox.ts";
+import { CTRL, ENTER, SHIFT, Tab, UP } from "./engines/tab.ts";
+import { webkit } from "./engines/webkit.ts";
+
+const FIELD = ".composer [data-field]";
+const SENT = ".message[data-seq]";
+
+test.for([firefox, webkit])(
+  "$name: sign up, write, attach, catch up, search, and go on when the node dies",
+  { tags: "extra", timeout: 400_000 },
+  async (engine, { skip }) => {
+    skip(engine.missing !== undefined, `on Debian: apt-get install ${engine.missing}`);
+    const cluster = await quietCluster();
+    onTestFinished(() => cluster.destroy());
+    await haveOwner(cluster);
+    await haveGeneral(cluster);
+    const { tab, home } = await opened(engine);
+    const origin = `http://${cluster.node(1).http}`;
+    await signUp(tab, origin);
+    // WebKit's test browser has no undo, not even in a bare field.
+    if (engine === firefox) await undo(tab);
+    await writeAndEdit(tab);
+    await attach(tab, join(home, "diagram.png"));
+    await keepDraft(tab);
+    await catchUp(tab, cluster, origin);
+    await search(tab);
+    await outliveNode(tab, cluster);
+  },
+);
+
+async function signUp(tab: Tab, url: string): Promise<void> {
+  await tab.ask("Navigate", { url });
+  await tab.click("button", "Create an account");
+  await tab.click("[name=username]");
+  await tab.type("maya");
+  await tab.click("[name=password]");
+  await tab.type(`a long password${ENTER}`);
+  await tab.see(SENT, GREETING);
+  expect(await tab.count(".too-old")).toBe(0);
+  await tab.click(FIELD);
+}
+
+async function undo(tab: Tab): Promise<void> {
+  await tab.type("abc def");
+  await tab.type("zzzzzzz", CTRL);
+  expect(await draftIn(tab)).toBe("");
+}
+
+async function writeAndEdit(tab: Tab): Promise<void> {
+  await tab.type("first line");
+  await tab.type(ENTER, SHIFT);
+  await tab.type("**second** line");
+  await tab.see(`${FIELD} .as-strong`, "second");
+  await tab.type(ENTER);
+  await tab.see(`${SENT} strong`, "second");
+  await tab.type(UP);
+  await tab.see(".message [data-field]");
+  await tab.type(`, mended${ENTER}`);
+  await tab.see(SENT, "line, mended");
+}
+
+/** WebKit has no WebP encoder, so its preview is a JPEG, which can't be transparent. */
+async function attach(tab: Tab, path: string): Promise<void> {
+  writeFileSync(path, transparentPicture());
+  await tab.choose(".composer input[type=file]", path);
+  await tab.see(".uploads li");
+  await tab.click(FIELD);
+  await tab.type(`the diagram${ENTER}`);
+  await expect.poll(() => tab.value(CORNER_ON_WHITE)).toBeGreaterThan(240);
+}
+
+async function keepDraft(tab: Tab): Promise<void> {
+  await tab.type("half a thought");
+  await tab.ask("Refresh");
+  await tab.see(FIELD);
+  expect(await draftIn(tab)).toBe("half a thought");
+}
+
+async function catchUp(tab: Tab, cluster: DevCluster, url: string): Promise<void> {
+  // The page is left while it still loads, and WebKit keeps it frozen for Back.
+  await tab.ask("Navigate", { url: "about:blank" });
+  const tom = await sdkPerson(cluster, "tom");
+  onTestFinished(() => tom.close());
+  const { room } = await tom.call("openDirect", { username: "maya" });
+  await tom.send(room?.id ?? 0, "Production is down");
+  await tab.ask("Navigate", { url });
+  await tab.see(".item[data-unread=true]", "Production is down");
+  await expect.poll(() => tab.value("document.title")).toBe("(1) Inbox · Parley");
+  await tab.click(".sidebar a.room", "tom");
+  await tab.see(SENT, "Production is down");
+  await expect.poll(() => tab.value("document.title")).toBe("tom · Parley");
+}
+
+async function search(tab: Tab): Promise<void> {
+  await tab.type("k", CTRL);
+  await tab.see(".modal [role=combobox]");
+  await tab.type("mended");
+  await tab.click("[role=option]", "Search messages for");
+  await tab.see(".list-panel mark", "mended");
+}
+
+async function outliveNode(tab: Tab, cluster: DevCluster): Promise<void> {
+  const serving = () => tab.value<string>("document.querySelector('.pill').dataset.node");
+  await tab.see(".pill[data-kind=online]");
+  await expect.poll(() => tab.value("navigator.serviceWorker.controller !== null")).toBe(true);
+  const killed = Number(await serving());
+  cluster.kill(killed);
+  await tab.click(FIELD);
+  await tab.type(`I'm on it${ENTER}`);
+  await tab.see(SENT, "I'm on it");
+  // Without the page's own node, only the service worker can answer the reload.
+  if (killed !== 1) cluster.kill(1);
+  // Firefox's "Refresh" is a forced reload, which goes around the worker.
+  await tab.ask("Navigate", { url: await tab.value("location.href") });
+  await tab.see(SENT, "I'm on it");
+  expect(await tab.count(".message", "I'm on it")).toBe(1);
+}
+
+function draftIn(tab: Tab): Promise<string> {
+  return tab.value("document.querySelector(arguments[0]).value", FIELD);
+}
+
+async function opened(engine: Engine): Promise<{ tab: Tab; home: string }> {
+  const home = mkdtempSync(join(tmpdir(), "parley-engine-"));
+  onTestFinished(() => rmSync(home, { recursive: true, force: true, maxRetries: 5 }));
+  const tab = new Tab(
+    await engine.start(home, (end) => onTestFinished(async () => void (await end()))),
+  );
+  await tab.ask("SetWindowRect", { width: 1440, height: 960 });
+  return { tab, home };
+}
+
+/** The red of the top left pixel of the message's picture, over white. */
+const CORNER_ON_WHITE = `(() => {
+  const pen = document.createElement("canvas").getContext("2d");
+  const picture = document.querySelector('.message img[src^="blob:"]');
+  if (!picture?.naturalWidth) return -1;
+  pen.fillStyle = "white";
+  pen.fillRect(0, 0, 1, 1);
+  pen.drawImage(picture, 0, 0);
+  return pen.getImageData(0, 0, 1, 1).data[0];
+})()`;
+
+/** Black stripes on a transparent ground. The PNG is not compressed, so that it needs a preview. */
+function transparentPicture(): Buffer {
+  const [width, height] = [450, 300];
+  const chunk = (type: string, data: Buffer) => {
+    const framed = Buffer.concat([Buffer.alloc(4), Buffer.from(type), data, Buffer.alloc(4)]);
+    framed.writeUInt32BE(data.length);
+    framed.writeUInt32BE(crc32(framed.subarray(4, -4)), framed.length - 4);
+    return framed;
+  };
+  // Eight bits each of grey and alpha.
+  const header = Buffer.from([0, 0, 0, 0, 0, 0, 0, 0, 8, 4, 0, 0, 0]);
+  header.writeUInt32BE(width);
+  header.writeUInt32BE(height, 4);
+  const lines = Array.from({ length: height }, (_, y) => {
+    const pixel = Buffer.from([0, y % 100 > 80 ? 255 : 0]);
+    return Buffer.concat([Buffer.alloc(1), Buffer.alloc(2 * width, pixel)]);
+  });
+  return Buffer.concat([
+    Buffer.from("\x89PNG\r\n\x1a\n", "latin1"),
+    chunk("IHDR", header),
+    chunk("IDAT", deflateSync(Buffer.concat(lines), { level: 0 })),
+    chunk("IEND", Buffer.alloc(0)),
+  ]);
+}

@@ -1,0 +1,66 @@
+// WebKitGTK has Safari's engine. Its driver speaks WebDriver over HTTP, and it needs a display.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, globSync } from "node:fs";
+import { freePort } from "../../../harness/ports.ts";
+import { until } from "../../../harness/until.ts";
+import { type Command, type Engine, endGroup, type OnEnd } from "./engine.ts";
+
+const [BROWSER] = globSync("/usr/lib/*/webkit2gtk-4.1/MiniBrowser");
+const isHere = BROWSER && ["/usr/bin/WebKitWebDriver", "/usr/bin/Xvfb"].every(existsSync);
+
+const PATHS: Record<Command, string> = {
+  SetWindowRect: "window/rect",
+  Navigate: "url",
+  Refresh: "refresh",
+  ExecuteScript: "execute/sync",
+  FindElement: "element",
+  ElementClick: "element/ID/click",
+  ElementSendKeys: "element/ID/value",
+  PerformActions: "actions",
+};
+
+export const webkit: Engine = {
+  name: "WebKit",
+  missing: isHere ? undefined : "webkit2gtk-driver xvfb",
+  async start(home, onEnd) {
+    const port = await freePort();
+    const env = {
+      PATH: process.env.PATH,
+      HOME: home,
+      DISPLAY: await display(onEnd),
+      WEBKIT_DISABLE_COMPOSITING_MODE: "1",
+      NO_AT_BRIDGE: "1",
+      // Otherwise it starts a message bus, which outlives it.
+      DBUS_SESSION_BUS_ADDRESS: "disabled:",
+      GIO_USE_PROXY_RESOLVER: "dummy",
+    };
+    const args = [`--port=${port}`, "--host=127.0.0.1"];
+    const child = spawn("WebKitWebDriver", args, { env, stdio: "ignore", detached: true });
+    onEnd(() => endGroup(child));
+    const ask = async (path: string, body?: object) => {
+      const post = body && { method: "POST", body: JSON.stringify(body) };
+      const response = await fetch(`http://127.0.0.1:${port}/${path}`, post);
+      const { value } = await response.json();
+      if (!response.ok) throw new Error(`${path}: ${value.error} ${value.message}`);
+      return value;
+    };
+    await until(() => ask("status").then(Boolean, () => false), "WebKit's driver");
+    const alwaysMatch = { "webkitgtk:browserOptions": { binary: BROWSER, args: ["--automation"] } };
+    const { sessionId } = await ask("session", { capabilities: { alwaysMatch } });
+    return (command, { id, ...parameters } = {}) => {
+      const path = `session/${sessionId}/${PATHS[command].replace("ID", String(id))}`;
+      return ask(path, parameters);
+    };
+  },
+};
+
+/** Xvfb chooses a free display, and prints its number. */
+async function display(onEnd: OnEnd): Promise<string> {
+  const args = ["-displayfd", "1", "-screen", "0", "1500x1050x24", "-nolisten", "tcp"];
+  const child = spawn("Xvfb", args, { stdio: ["ignore", "pipe", "ignore"] });
+  // Ended gently, it removes its socket.
+  onEnd(async () => child.kill() && (await once(child, "exit")));
+  const [number] = await once(child.stdout, "data");
+  return `:${String(number).trim()}`;
+}
