@@ -77,7 +77,7 @@ test("every subject has a text of its own, and every text is said", () => {
 
 /** Throws a search's refusal, or else its note. */
 function objectTo(query: string): never {
-  throw parseSearch(query, { isLenient: true, wordsOfName: () => 1 }).note;
+  throw parseSearch(query, { isLenient: true, hasExclusions: true, wordsOfName: () => 1 }).note;
 }
 
 test("limits, names and delays stand in the text", () => {

@@ -1,5 +1,6 @@
 // Where steps that many commands share did otherwise in 0.3.0. Its commands' own rules are in
 // machine/releases/0.3.0. Both hold until the state version rises.
+import type { SearchRequest } from "@parley/protocol";
 import { sha256Of } from "../sha256.ts";
 import { STATE_VERSION_0_4_0 } from "../state-version.ts";
 
@@ -26,4 +27,14 @@ export const knowsNoHmac = isOf030;
 
 export function nestedHashSeal(key: Uint8Array, content: Uint8Array): Uint8Array {
   return sha256Of(Buffer.concat([key, sha256Of(content)]));
+}
+
+/**
+ * Whether a search from a browser is that of 0.3.0's page, which knew no `-word`. Later pages also
+ * ask for `byDate`. The commands and SDKs of 0.3.0 and 0.4.0 send the same bytes, so they can't be
+ * told apart. This holds at any state version.
+ */
+export function isSearchOf030Page(request: SearchRequest): boolean {
+  const { pageSize, publicRooms, fileNames, lenient, byDate } = request;
+  return pageSize === 50 && publicRooms && fileNames && lenient && !byDate;
 }

@@ -40,6 +40,7 @@ test("in any script, a text has all that is looked up for a phrase in it", () =>
     if (wordsOf(part) === "") return;
     const { phrases } = parseSearch(part.replaceAll(" ", "-"), {
       isLenient: false,
+      hasExclusions: false,
       wordsOfName: () => 1,
     });
     if (findPhrases(text, phrases) === undefined) return;

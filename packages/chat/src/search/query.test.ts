@@ -4,8 +4,8 @@ import { expect, test } from "vitest";
 import { parseSearch, type Reading, type SearchQuery } from "./query.ts";
 
 const END = Number.MAX_SAFE_INTEGER;
-const PLAIN: Reading = { isLenient: false, wordsOfName: () => 1 };
-const LENIENT: Reading = { ...PLAIN, isLenient: true };
+const PLAIN: Reading = { isLenient: false, hasExclusions: false, wordsOfName: () => 1 };
+const LENIENT: Reading = { ...PLAIN, isLenient: true, hasExclusions: true };
 
 const parse = (query: string): SearchQuery => parseSearch(query, PLAIN);
 const note = (query: string): string | undefined => parse(query).note?.message;

@@ -27,8 +27,10 @@ export interface SearchQuery {
 }
 
 export interface Reading {
-  /** Adds `on:`, `is:`, `-word` and typographic quotation marks, which to programs are text. */
+  /** Adds `on:`, `is:` and typographic quotation marks, which to programs are text. */
   readonly isLenient: boolean;
+  /** `-word` leaves out the messages that have it. */
+  readonly hasExclusions: boolean;
   /** How many of these words, from the first on, are somebody's name; at least 1. */
   wordsOfName(words: readonly string[]): number;
 }
@@ -60,7 +62,7 @@ export function parseSearch(typed: string, reading: Reading): SearchQuery {
   }
   const isExcluded = ({ text, isQuoted }: Words) => !isQuoted && EXCLUDED.test(text);
   // Alone, `-green` is more likely a word with a dash than all that lacks it.
-  const mayExclude = reading.isLenient && (hasFilter || !words.every(isExcluded));
+  const mayExclude = reading.hasExclusions && (hasFilter || !words.every(isExcluded));
   const wanted = words.filter((one) => !(mayExclude && isExcluded(one)));
   for (const one of words) {
     if (wanted.includes(one)) draft.addWords(one, one === words.at(-1));

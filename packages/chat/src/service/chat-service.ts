@@ -188,11 +188,11 @@ export class ChatService {
 
   /**
    * A new connection. `sink` takes encoded ServerFrames. Never throws: a node that can take no more
-   * says so in a farewell.
+   * says so in a farewell. `isPage`: it comes from a page that a member has served.
    */
-  openSession(sink: FrameSink, remote: string): SessionHandler {
+  openSession(sink: FrameSink, remote: string, isPage = false): SessionHandler {
     const refusal = this.#parts.isWitness === true ? witnessError() : this.#registry.refusal();
-    const session = new Session(this.#sessionParts, sink, remote);
+    const session = new Session(this.#sessionParts, sink, remote, isPage);
     if (refusal === undefined) this.#registry.add(session);
     else {
       this.#refusals.count(refusal);

@@ -19,6 +19,7 @@ import {
 import type { Identity } from "../asked-node.ts";
 import { unauthenticated } from "../checks.ts";
 import { hasScope } from "../grants.ts";
+import { isSearchOf030Page } from "../releases/0.3.0.ts";
 import type { Dispatcher } from "./dispatcher.ts";
 import type { Flushable, FlushScheduler } from "./flush-scheduler.ts";
 import { FrameWriter } from "./frame-writer.ts";
@@ -67,6 +68,7 @@ export class Session implements SessionHandler, Flushable {
   readonly openedMs: number;
   readonly #parts: SessionParts;
   readonly #remote: string;
+  readonly #isPage: boolean;
   readonly #writer: FrameWriter;
   readonly #requests: SessionRequests;
   readonly #outlet: SessionOutlet;
@@ -83,9 +85,10 @@ export class Session implements SessionHandler, Flushable {
   #inbox: Uint8Array[] = [];
   #inboxBytes = 0;
 
-  constructor(parts: SessionParts, sink: FrameSink, remote: string) {
+  constructor(parts: SessionParts, sink: FrameSink, remote: string, isPage: boolean) {
     this.#parts = parts;
     this.#remote = remote;
+    this.#isPage = isPage;
     this.#writer = new FrameWriter(sink);
     this.#outlet = new SessionOutlet(parts, this.#writer, this);
     this.#requests = new SessionRequests(parts.dispatcher, parts.clock, this.#writer, () =>
@@ -290,6 +293,9 @@ export class Session implements SessionHandler, Flushable {
       if (op?.$case === "send" && this.#identity !== undefined) {
         this.#parts.typing.sent(op.value.roomId, this.#identity.accountId);
         this.#outlet.awaitPositions();
+      }
+      if (op?.$case === "search" && this.#isPage && isSearchOf030Page(op.value)) {
+        op.value.noExclusions ??= true;
       }
       const caller = {
         identity: this.#identity,

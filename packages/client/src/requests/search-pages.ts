@@ -13,8 +13,10 @@ export interface SearchFields {
   readonly publicRooms?: boolean | undefined;
   /** Also matches the names of files. */
   readonly fileNames?: boolean | undefined;
-  /** Reads `on:`, `is:thread` and typographic quotation marks, which are otherwise plain text. */
+  /** Reads `on:`, `is:thread`, `-word` and typographic quotation marks, otherwise plain text. */
   readonly lenient?: boolean | undefined;
+  /** With `lenient`, `-word` finds that word. Servers of 0.4.0 ignore this. */
+  readonly noExclusions?: boolean | undefined;
   /** Orders imported messages by their original dates. */
   readonly byDate?: boolean | undefined;
 }
@@ -29,9 +31,9 @@ export async function searchOn(
   ask: (fields: Page) => Promise<CallResult<"search">>,
   fields: SearchFields,
 ): Promise<CallResult<"search">> {
-  const { query, pageSize = 0, pageToken = "" } = fields;
+  const { query, pageSize = 0, pageToken = "", noExclusions } = fields;
   const { publicRooms = false, fileNames = false, lenient = false, byDate = false } = fields;
-  const request = { query, pageSize, publicRooms, fileNames, lenient, byDate };
+  const request = { query, pageSize, publicRooms, fileNames, lenient, byDate, noExclusions };
   let page = await ask({ ...request, pageToken });
   for (let pages = 1; pages < EMPTY_PAGES_MAX; pages += 1) {
     if (page.hits.length > 0 || page.nextPageToken === "") break;

@@ -31,8 +31,9 @@ export const commands: Commands = {
       hasFiles: flag("--file-names", "also search the names of files (default on a terminal)"),
       lenient: flag(
         "--lenient",
-        "read on:2026-01-31, is:thread and “typographic quotes” as the page does (default on a terminal)",
+        "read on:2026-01-31, is:thread, -word and “typographic quotes” as the page does (default on a terminal)",
       ),
+      exclusions: flag("--no-exclusions", "with --lenient, -word finds that word"),
       pageSize: limitOption(LIMITS.searchPageMax, LIMITS.searchPageDefault),
       pageToken: TOKEN,
     },
@@ -42,7 +43,8 @@ export const commands: Commands = {
       // Programs get the API's days and the grammar of 0.2.0, wherever they run.
       const isForPerson = process.stdout.isTTY === true && !json;
       const fileNames = hasFiles || isForPerson;
-      const how = { pageSize, publicRooms, fileNames, lenient: given.lenient || isForPerson };
+      const lenient = given.lenient || isForPerson;
+      const how = { pageSize, publicRooms, fileNames, lenient, noExclusions: !given.exclusions };
       const search: Search = (page) => client.search({ ...page, ...how }, { deadlineMs });
       const local = () => searchLocalDays(search, query, pageToken);
       const reply = await (isForPerson ? local() : search({ query, pageToken }));

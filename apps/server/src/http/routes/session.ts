@@ -47,7 +47,9 @@ export const session: Route<SessionParts> = {
 
 function serve(open: OpenSocket, caller: string, { services }: SessionParts): void {
   const { socket } = open;
-  const opened = services()?.chat.openSession(new SocketSink(open), caller);
+  // Only browsers send an origin, and only a member's is accepted.
+  const isPage = open.request.headers.origin !== undefined;
+  const opened = services()?.chat.openSession(new SocketSink(open), caller, isPage);
   if (opened === undefined) {
     socket.close(TRY_AGAIN_LATER, "this node has not joined its cluster yet");
     return;

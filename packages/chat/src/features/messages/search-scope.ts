@@ -39,7 +39,7 @@ export interface Scope {
 
 /** Reads a request's query, and looks up its names. Throws for one that means nothing. */
 export function scopeOf(context: ReadContext, account: AccountRow, request: SearchRequest): Scope {
-  const people = new People(context, account, request.lenient);
+  const people = new People(context, account, request);
   const query = parseSearch(request.query, people);
   const authorIds = query.from.flatMap((name) => people.idsOf(name));
   const own = context.db
@@ -83,15 +83,17 @@ function publicIds({ db }: ReadContext, account: AccountRow): number[] {
 /** Whom the names of one query mean. */
 class People implements Reading {
   readonly isLenient: boolean;
+  readonly hasExclusions: boolean;
   readonly #context: ReadContext;
   readonly #searcher: AccountRow;
   readonly #byFirstWord = new Map<string, { id: number; name: string }[]>();
   #namesLeft = NAMES_COMPARED_MAX;
 
-  constructor(context: ReadContext, searcher: AccountRow, isLenient: boolean) {
+  constructor(context: ReadContext, searcher: AccountRow, request: SearchRequest) {
     this.#context = context;
     this.#searcher = searcher;
-    this.isLenient = isLenient;
+    this.isLenient = request.lenient;
+    this.hasExclusions = request.lenient && !request.noExclusions;
   }
 
   wordsOfName(words: readonly string[]): number {
