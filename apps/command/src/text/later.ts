@@ -30,6 +30,8 @@ const FAILURES: Readonly<Record<string, string>> = {
 
 export interface Due {
   readonly dueAtMs: number;
+  /** The other reading of a time such as "at 3". */
+  readonly otherDueAtMs?: number | undefined;
   /** The time as it was understood. */
   readonly said: string;
 }
@@ -49,7 +51,13 @@ export function dueOf(when: When): Due {
   const moment = momentOf(when);
   const { atMs, otherAtMs } = moment;
   const doubt = otherAtMs ? ` (add am or pm if you meant ${clockTime(otherAtMs)})` : "";
-  return { dueAtMs: atMs, said: shortTime(atMs, 0) + repeatRemark(moment) + doubt };
+  const said = shortTime(atMs, 0) + repeatRemark(moment) + doubt;
+  return { dueAtMs: atMs, otherDueAtMs: otherAtMs, said };
+}
+
+/** A reply for --json, which also says how its time was read. */
+export function withDue(reply: object, { dueAtMs, otherDueAtMs }: Due): object {
+  return { ...reply, dueAtMs, otherDueAtMs };
 }
 
 /** For the terminal chat, which asks if there are two readings. */

@@ -74,6 +74,17 @@ test("the command schedules, reminds, lists and changes", async () => {
   expect(await run("remind", "me", "to", "rest", "on", "monday", "at", "3")).toContain(
     "15:00 (add am or pm if you meant 03:00)",
   );
+  const json = async (...args: string[]) => JSON.parse((await run(...args, "--json")).slice(2));
+  const certain = await json("remind", "monday at 3pm", "tea");
+  expect(certain).not.toHaveProperty("other_due_at_ms");
+  for (const args of [
+    ["remind", "monday at 3", "tea"],
+    ["send", "lobby", "Hello", "--at", "monday at 3"],
+    ["later", "move", String(certain.id), "monday at 3"],
+  ]) {
+    const { due_at_ms, other_due_at_ms } = await json(...args);
+    expect(due_at_ms - other_due_at_ms).toBe(12 * 3_600_000);
+  }
   const listed = await run("later");
   for (const text of ["call Bob", "3pm slot is free", "rest"])
     expect(listed).toContain(`reminder: ${text}\n`);

@@ -8,7 +8,7 @@ import { fromOne, messageNumber } from "../../framework/arguments.ts";
 import { argument, type Commands, option, rest, under } from "../../framework/entry.ts";
 import { slash, splitFirst } from "../../terminal/slash.ts";
 import { staleRemark } from "../../text/format.ts";
-import { certainDueOf, dueOf, laterLine, WHEN_HELP } from "../../text/later.ts";
+import { certainDueOf, dueOf, laterLine, WHEN_HELP, withDue } from "../../text/later.ts";
 import { titlesOf } from "../../text/rooms.ts";
 
 const WHEN = argument("<when>", WHEN_HELP);
@@ -42,13 +42,13 @@ export const commands: Commands = {
         throw new UsageError("Add a text, or name a message with --room and --message.");
     },
     async run({ when, words, room, seq = 0 }, { client, call, print }) {
-      const [due, text] = reminderIn(when, words, serverTime(client));
-      const { dueAtMs, said } = dueOf(due);
+      const [time, text] = reminderIn(when, words, serverTime(client));
+      const due = dueOf(time);
       const found =
         room && (findRoom(await readableRooms({ call }), room) ?? (await ownRoom({ call }, room)));
       const roomId = found ? found.id : 0;
-      const reply = await call("addReminder", { dueAtMs, text, roomId, seq });
-      print(reply, `Reminder ${reply.id} is set for ${said}.`);
+      const reply = await call("addReminder", { dueAtMs: due.dueAtMs, text, roomId, seq });
+      print(withDue(reply, due), `Reminder ${reply.id} is set for ${due.said}.`);
     },
   }),
 
@@ -72,8 +72,9 @@ export const commands: Commands = {
       help: "snooze a reminder, or give a message another time",
       takes: { id: ID, when: WHEN },
       async run({ id, when }, { client, call, print }) {
-        const { dueAtMs, said } = dueOf(whenOf(when, serverTime(client)));
-        print(await call("rescheduleLater", { id, dueAtMs }), `Moved to ${said}.`);
+        const due = dueOf(whenOf(when, serverTime(client)));
+        const reply = await call("rescheduleLater", { id, dueAtMs: due.dueAtMs });
+        print(withDue(reply, due), `Moved to ${due.said}.`);
       },
     }),
     edit: signedIn({

@@ -26,7 +26,7 @@ import type { Names } from "../../terminal/completion.ts";
 import { slash } from "../../terminal/slash.ts";
 import { typedFile } from "../../terminal/typed-path.ts";
 import { printable } from "../../text/format.ts";
-import { type Due, dueOf, WHEN_HELP } from "../../text/later.ts";
+import { type Due, dueOf, WHEN_HELP, withDue } from "../../text/later.ts";
 import { absencesIn, roomTitle } from "../../text/rooms.ts";
 import { noteProgress } from "../../text/transfer-line.ts";
 import { type Attached, discarding, uploadAll } from "../files/attaching.ts";
@@ -174,10 +174,13 @@ export async function sendOne(
 async function schedule(
   { call, print }: Connected,
   message: Partial<ScheduleMessageRequest>,
-  { dueAtMs, said }: Due,
+  due: Due,
 ): Promise<void> {
-  const reply = await call("scheduleMessage", { ...message, dueAtMs });
-  print(reply, `Message ${reply.id} is scheduled for ${said}. \`parley scheduled list\` lists it.`);
+  const reply = await call("scheduleMessage", { ...message, dueAtMs: due.dueAtMs });
+  print(
+    withDue(reply, due),
+    `Message ${reply.id} is scheduled for ${due.said}. \`parley scheduled list\` lists it.`,
+  );
 }
 
 async function warnOfUnreached(connected: Connected, room: Room, body: string): Promise<void> {
