@@ -13,7 +13,7 @@ export function codecFiles(): Map<string, string> {
     buf(["generate", "--exclude-path", `${FOLDER}/options.proto`, "--output", scratch]);
     const paths = globSync("**/*.ts", { cwd: scratch });
     const read = (path: string) => readFileSync(join(scratch, path), "utf8");
-    return new Map(paths.map((path) => [path, withOwnUint64(read(path))]));
+    return new Map(paths.map((path) => [path, withAbsentFields(withOwnUint64(read(path)))]));
   } finally {
     rmSync(scratch, { recursive: true });
   }
@@ -30,4 +30,16 @@ function withOwnUint64(source: string): string {
     .replaceAll("longToNumber(reader.uint64())", "readUint64(reader)")
     .replaceAll(/writer(\.uint32\(\d+\))?\.uint64\(([^()]+)\);/g, "writeUint64(writer$1, $2);")
     .replace(/function longToNumber[\s\S]*?\n\}\n\n/, "");
+}
+
+/**
+ * An encoder leaves out a field that is undefined or null, at any depth. As ts-proto writes it, it
+ * would send the word "undefined" for a text, and throw for a number or a list.
+ */
+function withAbsentFields(source: string): string {
+  return source
+    .replaceAll(/if \((message\.\w+) !== (0|""|false)\)/g, "if (($1 ?? $2) !== $2)")
+    .replaceAll(/if \((message\.\w+) !== undefined\)/g, "if ($1 != null)")
+    .replaceAll(/if \((message\.\w+)\.length !== 0\)/g, "if ($1?.length)")
+    .replaceAll(/for \(const v of (message\.\w+)\)/g, "for (const v of $1 ?? [])");
 }

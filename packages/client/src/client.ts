@@ -14,6 +14,7 @@ import {
   type RegisterRequest,
   type RegisterResponse,
   type RequestOf,
+  type SomeFields,
 } from "@parley/protocol";
 import type { ConnectionState, Phase } from "./connection/connection-machine.ts";
 import type { Shown } from "./connection/own-focus.ts";
@@ -46,7 +47,7 @@ export interface ClientOptions extends CarrierOption {
   readonly outbox?: OutboxStore | undefined;
   /** Other clients that share the outbox, such as those of other tabs: one of them sends. */
   readonly outboxPeers?: OutboxPeers | undefined;
-  readonly outboxBounds?: Partial<OutboxBounds> | undefined;
+  readonly outboxBounds?: SomeFields<OutboxBounds> | undefined;
   /** A token from an earlier sign-in. */
   readonly token?: string | undefined;
   /** The revision of that sign-in. It keeps a lagging node from rejecting a new token. */
@@ -256,7 +257,7 @@ export class ParleyClient {
 
   /** Creates an account and signs in to it. */
   async register(
-    fields: Partial<RegisterRequest>,
+    fields: SomeFields<RegisterRequest>,
     options?: CallOptions,
   ): Promise<RegisterResponse> {
     const response = await this.#core.calls.call("register", fields, options);
@@ -265,7 +266,7 @@ export class ParleyClient {
   }
 
   /** Signs in with a username and a password. */
-  async login(fields: Partial<LoginRequest>, options?: CallOptions): Promise<LoginResponse> {
+  async login(fields: SomeFields<LoginRequest>, options?: CallOptions): Promise<LoginResponse> {
     const response = await this.#core.calls.call("login", fields, options);
     this.#core.signIn.use(response.token, response.revision, response.account);
     return response;
@@ -289,7 +290,7 @@ export class ParleyClient {
    */
   call<N extends CallName>(
     name: N,
-    fields: Partial<RequestOf<N>> = {},
+    fields: SomeFields<RequestOf<N>> = {},
     options?: CallOptions,
   ): Promise<CallResult<N>> {
     if (this.#core.phase === "closed") return Promise.reject(closed());

@@ -1,6 +1,6 @@
 // Messages from writing to commit. Each is stored first, then sent by this client or by another one
 // that shares the store (P1, P2).
-import { ParleyError } from "@parley/protocol";
+import { ParleyError, type SomeFields, withDefaults } from "@parley/protocol";
 import type { ClusterTracker } from "../connection/cluster-tracker.ts";
 import type { SignIn } from "../connection/sign-in.ts";
 import type { Clock, OutboxItem, OutboxStore, Random } from "../ports.ts";
@@ -26,7 +26,7 @@ interface Needs {
 interface Options {
   readonly outbox?: OutboxStore | undefined;
   readonly outboxPeers?: OutboxPeers | undefined;
-  readonly outboxBounds?: Partial<OutboxBounds> | undefined;
+  readonly outboxBounds?: SomeFields<OutboxBounds> | undefined;
 }
 
 const BOUNDS: OutboxBounds = { itemsMax: 10_000, bytesMax: 32 * 1024 * 1024 };
@@ -64,7 +64,7 @@ export class Outbox {
 
   constructor(needs: Needs & SendWindowNeeds & SharingNeeds & CancellationNeeds, options: Options) {
     this.#needs = needs;
-    this.#bounds = { ...BOUNDS, ...options.outboxBounds };
+    this.#bounds = withDefaults(BOUNDS, options.outboxBounds);
     this.#ids = new Uuid7Source(needs.clock, needs.random);
     this.store = options.outbox ?? NO_STORE;
     this.window = new SendWindow(needs, this);
@@ -170,7 +170,8 @@ export class Outbox {
       clusterId: this.#needs.cluster.id,
       accountId: this.#needs.signIn.account?.id ?? 0,
       roomId,
-      body,
+      // A caller in JavaScript may send files without a text.
+      body: body ?? "",
       replyToSeq: options.replyToSeq ?? 0,
       threadRootSeq: options.threadRootSeq ?? 0,
       files: options.files,

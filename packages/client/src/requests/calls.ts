@@ -2,11 +2,13 @@
 // its id, so it happens once (P2). A read never goes back behind what was seen (P4).
 import {
   LIMITS,
+  messageOf,
   OPERATIONS,
   type OperationName,
   ParleyError,
   type RequestOf,
   type ResponseOf,
+  type SomeFields,
 } from "@parley/protocol";
 import type { AddressBook } from "../connection/address-book.ts";
 import type { ClusterTracker } from "../connection/cluster-tracker.ts";
@@ -62,7 +64,6 @@ const UNHEDGED: readonly OperationName[] = [
 ];
 /** Half of what a session may leave unanswered is reserved for sends. */
 const CALLS_MAX = Math.min(1_024, LIMITS.unansweredRequestsPerSessionMax / 2);
-const EMPTY = new Uint8Array(0);
 
 const givenUp = () => new ParleyError("CANCELLED", "the request was cancelled");
 
@@ -85,7 +86,7 @@ export class Calls {
 
   call<N extends CallName>(
     name: N,
-    fields: Partial<RequestOf<N>>,
+    fields: SomeFields<RequestOf<N>>,
     options: CallOptions = {},
   ): Promise<CallResult<N>> {
     if (options.signal?.aborted) return Promise.reject(givenUp());
@@ -182,7 +183,7 @@ class Call implements Ask {
     // A second factor's code works once too.
     this.forbidsHedge = UNHEDGED.includes(name) || !!(fields as { code?: string }).code;
     this.#isWrite = kind === "write";
-    this.#request = { ...request.decode(EMPTY), ...fields };
+    this.#request = messageOf<object>(request, fields);
     this.token = auth === "account" ? needs.signIn.token : "";
     this.result = new Deferred(options.signal, () => this.settle(givenUp()));
     const defaultMs = this.#isWrite ? TIMING.writeDeadlineMs : TIMING.readDeadlineMs;

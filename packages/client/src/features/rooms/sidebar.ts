@@ -1,5 +1,5 @@
 // How the account has arranged its list of rooms, and when each room last had a message.
-import { type Room, SINCE_0_3_0, type Sidebar } from "@parley/protocol";
+import { type Room, SINCE_0_3_0, type Sidebar, withDefaults } from "@parley/protocol";
 import type { ParleyClient } from "../../client.ts";
 import type { EventFeed } from "../../views/event-feed.ts";
 import { ObservableValue } from "../../views/observable.ts";
@@ -32,7 +32,7 @@ export class OwnSidebar extends ObservableValue<Arrangement> {
   #hasAsked = false;
 
   constructor(client: ParleyClient, feed: EventFeed, kept: Partial<Sidebar> = {}) {
-    super({ sidebar: { ...UNTOUCHED, ...kept }, newestMs: new Map() });
+    super({ sidebar: withDefaults(UNTOUCHED, kept), newestMs: new Map() });
     this.onClose.push(
       feed.onEvents((events) => {
         for (const { event, revision } of events) {
