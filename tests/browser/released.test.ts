@@ -12,6 +12,7 @@ import {
   isAtLeast,
   programBefore,
   RELEASE_0_3_0,
+  RELEASE_0_4_0,
   RELEASES,
   type Release,
 } from "../harness/program-before.ts";
@@ -31,7 +32,7 @@ import { actOn, bodies, delivered } from "./steps/messages.ts";
 import { chooseOption, connected, openAccount } from "./steps/shell.ts";
 import { choose, saved, sendFiles } from "./with-files.ts";
 
-const SUITE = { tags: "slow", timeout: 600_000 };
+const SUITE = { timeout: 600_000 };
 const AVATAR = { x: 0, y: 0, width: 64, height: 64 };
 // An open dialog hides the sidebar from screen readers.
 const NEW_FEATURES = {
@@ -212,7 +213,9 @@ describe.runIf(HAS_HISTORY && WHOLE_CHROMIUM !== undefined)("a release", SUITE, 
       await sendFiles(page);
       expect(String(await saved(page, "notes.txt"))).toBe("notes.txt");
       await page.keyboard.press("Control+Shift+F");
-      await page.getByRole("dialog").getByRole("combobox").fill("look");
+      // Each page keeps its own meaning of a dash.
+      const query = isAtLeast(release, RELEASE_0_4_0) ? "look -old" : "look -new";
+      await page.getByRole("dialog").getByRole("combobox").fill(query);
       await page.getByRole("option", { name: "new look" }).click();
       await expect.poll(() => cachedBodies(page)).toContain("new look");
       await expectPageOf(page, release);

@@ -5,7 +5,7 @@ import { ParleyClient } from "@parley/client";
 import { FileOutbox } from "@parley/client/file-outbox";
 import { grpcTransport } from "@parley/client/grpc";
 import { expect, onTestFinished, test } from "vitest";
-import { RELEASE_0_3_0, RELEASES, type Release } from "../harness/program-before.ts";
+import { RELEASE_0_3_0, RELEASES, type Release, releasesSince } from "../harness/program-before.ts";
 import { type Fields, Stranger } from "../harness/stranger.ts";
 import { LoneServer, PASSWORD } from "./released/lone-server.ts";
 import { expectCompanyToWork, setUpAsRecorded } from "./released/open-company.ts";
@@ -24,7 +24,11 @@ async function putInPlace(
 }
 
 /** Starts the server, and resolves with Ada's token. */
-async function expectSameChat(server: LoneServer, recorded: Recorded): Promise<string> {
+async function expectSameChat(
+  release: Release,
+  server: LoneServer,
+  recorded: Recorded,
+): Promise<string> {
   const { reads, answers, company } = recorded;
   await server.start();
   const client = new Stranger(server.address);
@@ -32,7 +36,7 @@ async function expectSameChat(server: LoneServer, recorded: Recorded): Promise<s
   const { token } = await client.chat("Login", { username: "ada", password: PASSWORD });
   client.token = String(token);
   expect(JSON.parse(JSON.stringify(await readAll(client, reads)))).toMatchObject(answers);
-  if (company) await expectCompanyToWork(server, company, client.token);
+  if (company) await expectCompanyToWork(server, company, client.token, release);
   return client.token;
 }
 
@@ -40,7 +44,7 @@ test.for(RELEASES)(
   "P1: the data folder of a killed $version has the same chat",
   async (release) => {
     await using server = await LoneServer.create();
-    await expectSameChat(server, await putInPlace(release, server, "data"));
+    await expectSameChat(release, server, await putInPlace(release, server, "data"));
     // A rebuild from the log would hide a chat file that no longer opens.
     expect(server.output.join("\n")).not.toMatch(/damaged|corrupt/);
   },
@@ -53,7 +57,7 @@ test.for(RELEASES)(
     const recorded = await putInPlace(release, server, "backup", "outbox");
     const restored = await server.command("ada", ["restore", "backup", "--config", "config.yaml"]);
     expect(restored.code, restored.stderr).toBe(0);
-    const token = await expectSameChat(server, recorded);
+    const token = await expectSameChat(release, server, recorded);
 
     const outbox = new FileOutbox(join(server.dir, "outbox"));
     const transport = grpcTransport();
@@ -70,36 +74,37 @@ test.for(RELEASES)(
   },
 );
 
-test("an export of 0.3.0 is imported with the same messages and files", {
-  tags: "slow",
-}, async () => {
-  await using server = await LoneServer.create();
-  const { reads, answers, roomId, company } = unpack(RELEASE_0_3_0, server.dir, "export.zip");
-  await server.start();
-  const run = async (line: string) => {
-    const { code, stdout, output } = await server.command("ada", [...line.split(" "), "--json"]);
-    expect(code, output).toBe(0);
-    return JSON.parse(stdout);
-  };
-  /** Ids are new, and so are the names of bots. */
-  const gist = (messages: unknown) =>
-    (messages as Fields[]).flatMap(
-      ({ deleted, body, sent_at_ms, pinned, reactions, attachments }) => {
-        const emoji = (reactions as Fields[]).map((one) => `${one.emoji} ${one.count}`);
-        const files = (attachments as Fields[]).map((one) => `${one.name} ${one.size}`);
-        return deleted ? [] : { body, sent_at_ms, pinned, emoji, files };
-      },
-    );
+test.for(releasesSince(RELEASE_0_3_0))(
+  "an export of $version is imported with the same messages and files",
+  async (release) => {
+    await using server = await LoneServer.create();
+    const { reads, answers, roomId, company } = unpack(release, server.dir, "export.zip");
+    await server.start();
+    const run = async (line: string) => {
+      const { code, stdout, output } = await server.command("ada", [...line.split(" "), "--json"]);
+      expect(code, output).toBe(0);
+      return JSON.parse(stdout);
+    };
+    /** Ids are new, and so are the names of bots. */
+    const gist = (messages: unknown) =>
+      (messages as Fields[]).flatMap(
+        ({ deleted, body, sent_at_ms, pinned, reactions, attachments }) => {
+          const emoji = (reactions as Fields[]).map((one) => `${one.emoji} ${one.count}`);
+          const files = (attachments as Fields[]).map((one) => `${one.name} ${one.size}`);
+          return deleted ? [] : { body, sent_at_ms, pinned, emoji, files };
+        },
+      );
 
-  await run("register --username ada");
-  expect(await run("import slack export.zip --yes")).toMatchObject({ skipped: [] });
-  for (const [name, id] of Object.entries({ lobby: roomId, team: company?.rooms.team })) {
-    const at = reads.findIndex(([method, { room_id }]) => method === "History" && room_id === id);
-    const before = answers[at]?.History as Fields;
-    expect(gist((await run(`history ${name}`)).messages)).toEqual(gist(before.messages));
-  }
-  const { hits } = await run("search film");
-  await run(`save team ${hits[0].message.seq}`);
-  const film = readFileSync(join(server.dir, "film.bin"));
-  expect(film.equals(FILM)).toBe(true);
-});
+    await run("register --username ada");
+    expect(await run("import slack export.zip --yes")).toMatchObject({ skipped: [] });
+    for (const [name, id] of Object.entries({ lobby: roomId, team: company?.rooms.team })) {
+      const at = reads.findIndex(([method, { room_id }]) => method === "History" && room_id === id);
+      const before = answers[at]?.History as Fields;
+      expect(gist((await run(`history ${name}`)).messages)).toEqual(gist(before.messages));
+    }
+    const { hits } = await run("search film");
+    await run(`save team ${hits[0].message.seq}`);
+    const film = readFileSync(join(server.dir, "film.bin"));
+    expect(film.equals(FILM)).toBe(true);
+  },
+);

@@ -17,7 +17,10 @@ import {
   isAtLeast,
   programBefore,
   RELEASE_0_3_0,
+  RELEASE_0_4_0,
   RELEASES,
+  type Release,
+  ROLLING_RELEASES,
   requireIn,
 } from "../harness/program-before.ts";
 import { ServerProcess } from "../harness/server-process.ts";
@@ -29,16 +32,22 @@ import { request, scim } from "./released/outside.ts";
 import { readAll, writeSampleChat } from "./released/sample-chat.ts";
 import { SECRETS } from "./released/sample-company.ts";
 import { releasedClient, sdkSurface } from "./released/sdk.ts";
+import { configParserOf } from "./released/sources.ts";
 import { recordedWalk } from "./released/stored.ts";
-import { STEPS, stable, walk } from "./released/walk.ts";
+import { numberedAs, STEPS, stable, walk } from "./released/walk.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
-const SUITE = { tags: "slow", timeout: 600_000 };
+const SUITE = { timeout: 600_000 };
 
 /** `sample` proves that the list is not empty by mistake. */
 function expectAllKept(before: string[], now: string[], sample: string): void {
   expect(before).toContain(sample);
   expect(before.filter((name) => !now.includes(name))).toEqual([]);
+}
+
+function firstExample({ root }: Release, page: string, language: string): string {
+  const text = readFileSync(join(root, page), "utf8");
+  return text.split(`\`\`\`${language}\n`)[1]?.split("```")[0] ?? "";
 }
 
 function syntaxOf(command: Command): string[] {
@@ -67,7 +76,8 @@ function syntaxOf(command: Command): string[] {
 test("scripts get the same output from today's command as from each release", SUITE, async () => {
   const seen = await walk(STEPS);
   for (const release of RELEASES) {
-    expect.soft(seen, release.version).toMatchObject(recordedWalk(release));
+    const recorded = recordedWalk(release);
+    expect.soft(numberedAs(recorded, seen), release.version).toMatchObject(recorded);
   }
 });
 
@@ -142,12 +152,92 @@ test.runIf(HAS_HISTORY)(
   },
 );
 
+test.runIf(HAS_HISTORY)(
+  "the example in each release's README runs with the new SDK",
+  SUITE,
+  async () => {
+    await using server = await LoneServer.create();
+    await server.start();
+    symlinkSync(join(ROOT, "node_modules"), join(server.dir, "node_modules"));
+    for (const release of RELEASES) {
+      programBefore(release);
+      const example = firstExample(release, "packages/client/README.md", "ts");
+      const addresses = /127\.0\.0\.1:\d+,127\.0\.0\.1:\d+/;
+      expect(example).toMatch(addresses);
+      // With names of its own, each takes the path of a first run.
+      const own = example
+        .replace(addresses, server.address)
+        .replace(/"(alice|attic)\b/g, `$&-${release.stateVersion}`);
+      writeFileSync(join(server.dir, "example.mts"), own);
+      const options = { cwd: server.dir, timeout: 60_000 };
+      const { stdout } = await promisify(execFile)(process.execPath, ["example.mts"], options);
+      expect(stdout, release.version).toBe("Kill any server, I don't mind.\n");
+    }
+  },
+);
+
+test.runIf(HAS_HISTORY)(
+  "a command excludes -word as in 0.4.0, unless it asks not to",
+  SUITE,
+  async () => {
+    await using server = await LoneServer.create();
+    await server.start();
+    const run = async (line: string, release?: Release) =>
+      (await server.command("ada", line.split(" "), release && programBefore(release))).stdout;
+    for (const line of [
+      "register --username ada",
+      "create-room lobby",
+      "send lobby rain today",
+      "send lobby rain only",
+    ])
+      await run(line);
+    const search = async (flags: string, release?: Release) =>
+      (await run(`search ${flags} -- rain -today`, release)).match(/rain \w+/g);
+    expect(await search("--lenient")).toEqual(["rain only"]);
+    expect(await search("--lenient --no-exclusions")).toEqual(["rain today"]);
+    // These flags make the very request of 0.3.0's page.
+    expect(await search("--lenient --public --file-names --limit 50", RELEASE_0_4_0)).toEqual([
+      "rain only",
+    ]);
+  },
+);
+
+// The first release moves files as the second does.
+test.runIf(HAS_HISTORY).for(ROLLING_RELEASES)(
+  "$version exchanges a file of 8 MiB with the new command, at its server and a new one",
+  SUITE,
+  async (release) => {
+    await using server = await LoneServer.create();
+    const programs = [programBefore(release), undefined];
+    const run = async (line: string, program?: string) => {
+      const { code, output } = await server.command("ada", line.split(" "), program);
+      expect(code, output).toBe(0);
+    };
+    const bytes = randomBytes(8 * 2 ** 20);
+    writeFileSync(join(server.dir, "film"), bytes);
+    let seq = 0;
+    async function exchange() {
+      for (const [sender, saver] of [programs, programs.toReversed()]) {
+        await run("send lobby here --file film", sender);
+        seq += 1;
+        await run(`save lobby ${seq} --to ${seq}`, saver);
+        expect(readFileSync(join(server.dir, `${seq}/film`)).equals(bytes)).toBe(true);
+      }
+    }
+    await server.start(release);
+    for (const line of ["register --username ada", "create-room lobby"])
+      await run(line, programs[0]);
+    await exchange();
+    await server.stop();
+    await server.start();
+    await exchange();
+  },
+);
+
 describe.runIf(HAS_HISTORY).for(RELEASES)("release $version", SUITE, (release) => {
   const loadReleased = requireIn(release.root);
   const isSince030 = isAtLeast(release, RELEASE_0_3_0);
   const readReleased = (path: string) => readFileSync(join(release.root, path), "utf8");
-  const firstExample = (page: string, language: string) =>
-    readReleased(page).split(`\`\`\`${language}\n`)[1]?.split("```")[0] ?? "";
 
   beforeAll(() => void programBefore(release), SUITE.timeout);
 
@@ -167,12 +257,12 @@ describe.runIf(HAS_HISTORY).for(RELEASES)("release $version", SUITE, (release) =
   });
 
   test("has YAML files that mean the same", () => {
-    const released = loadReleased(`./apps/${isSince030 ? "server" : "parley"}/src/config/load.ts`);
     const files = globSync("config/*.yaml", { cwd: release.root }).map(readReleased);
     expect(files).toHaveLength(3);
-    for (const text of [...files, firstExample("README.md", "yaml")]) {
+    const page = isAtLeast(release, RELEASE_0_4_0) ? "docs/operating/configure.md" : "README.md";
+    for (const text of [...files, firstExample(release, page, "yaml")]) {
       const args = [join(release.root, "config/any.yaml"), text, { insecure: true }] as const;
-      const { tuning, ...before } = released.parseConfig(...args);
+      const { tuning, ...before } = configParserOf(release)(...args);
       // The default election timeout has grown since the first release.
       const hasOldDefault = release === FIRST_RELEASE && !text.includes("election_ms");
       const electionTicks = hasOldDefault ? 100 : tuning.electionTicks;
@@ -182,50 +272,6 @@ describe.runIf(HAS_HISTORY).for(RELEASES)("release $version", SUITE, (release) =
         tuning: { ...tuning, electionTicks, tokenTtlMs: 0 },
       });
     }
-  });
-
-  // The first release moves files as the second does.
-  test.skipIf(release === FIRST_RELEASE)(
-    "exchanges a file of 8 MiB with the new command, at its server and a new one",
-    async () => {
-      await using server = await LoneServer.create();
-      const programs = [programBefore(release), undefined];
-      const run = async (line: string, program?: string) => {
-        const { code, output } = await server.command("ada", line.split(" "), program);
-        expect(code, output).toBe(0);
-      };
-      const bytes = randomBytes(8 * 2 ** 20);
-      writeFileSync(join(server.dir, "film"), bytes);
-      let seq = 0;
-      async function exchange() {
-        for (const [sender, saver] of [programs, programs.toReversed()]) {
-          await run("send lobby here --file film", sender);
-          seq += 1;
-          await run(`save lobby ${seq} --to ${seq}`, saver);
-          expect(readFileSync(join(server.dir, `${seq}/film`)).equals(bytes)).toBe(true);
-        }
-      }
-      await server.start(release);
-      for (const line of ["register --username ada", "create-room lobby"])
-        await run(line, programs[0]);
-      await exchange();
-      await server.stop();
-      await server.start();
-      await exchange();
-    },
-  );
-
-  test("has a README example that runs with the new SDK", async () => {
-    await using server = await LoneServer.create();
-    await server.start();
-    const example = firstExample("packages/client/README.md", "ts");
-    const addresses = /127\.0\.0\.1:\d+,127\.0\.0\.1:\d+/;
-    expect(example).toMatch(addresses);
-    writeFileSync(join(server.dir, "example.mts"), example.replace(addresses, server.address));
-    symlinkSync(join(ROOT, "node_modules"), join(server.dir, "node_modules"));
-    const options = { cwd: server.dir, timeout: 60_000 };
-    const { stdout } = await promisify(execFile)(process.execPath, ["example.mts"], options);
-    expect(stdout).toBe("Kill any server, I don't mind.\n");
   });
 
   describe("beside a new server", () => {
@@ -276,12 +322,15 @@ describe.runIf(HAS_HISTORY).for(RELEASES)("release $version", SUITE, (release) =
       const unary = readReleased("proto/parley/v1/chat.proto").matchAll(
         /rpc (\w+)\(\w+\) returns \(\w+\)/g,
       );
-      const methods = [...unary].map(([, name = ""]) => name).filter((name) => name !== "Logout");
+      const methods = [...unary].map(([, name = ""]) => name);
+      // One starts an erasure in the background, and the other ends the sign-in.
+      const last = ["UndoImports", "Logout"];
+      methods.sort((one, other) => last.indexOf(one) - last.indexOf(other));
       expect(methods).toContain("Send");
       const [before, now] = await onBoth(async (server) => {
         const client = await signedIn(server);
         const empty: Record<string, unknown> = {};
-        for (const method of [...methods, "Logout"]) {
+        for (const method of methods) {
           empty[method] = await client.chat(method).catch((error) => [error.code, reasonOf(error)]);
         }
         return stable(JSON.stringify(empty));
@@ -335,7 +384,22 @@ describe.runIf(HAS_HISTORY).for(RELEASES)("release $version", SUITE, (release) =
       expect(now).toMatchObject(before);
     });
 
-    test.runIf(isSince030)("answers a stranger alike on each route of its reference", async () => {
+    test("has a browser SDK that still signs up over /session", async () => {
+      const { ParleyClient, webSocketCarrier } = loadReleased("@parley/client/browser");
+      // At both, since other tests compare their accounts.
+      await onBoth(async ({ http }) => {
+        const client = new ParleyClient({ servers: http, carrier: webSocketCarrier() });
+        onTestFinished(() => client.close());
+        await client.start();
+        const { account } = await client.register({ username: "wes", password: PASSWORD });
+        expect(account.username).toBe("wes");
+      });
+    });
+
+    // Earlier releases had none of the routes below.
+    if (!isSince030) return;
+
+    test("answers a stranger alike on each route of its reference", async () => {
       const routes =
         readReleased("docs/reference/ports.md").match(/(?<=^\| `)[A-Z]+ [^`]+/gm) ?? [];
       expect(routes).toContain("POST /hooks/:secret");
@@ -351,7 +415,7 @@ describe.runIf(HAS_HISTORY).for(RELEASES)("release $version", SUITE, (release) =
       expect(now).toEqual(before);
     });
 
-    test.runIf(isSince030)("serves JSON, Slack's API, webhooks and SCIM alike", async () => {
+    test("serves JSON, Slack's API, webhooks and SCIM alike", async () => {
       const [before, now] = await onBoth(async (server) => {
         const ada = await signedIn(server);
         // An empty request may have revoked it.
@@ -365,25 +429,14 @@ describe.runIf(HAS_HISTORY).for(RELEASES)("release $version", SUITE, (release) =
         expect(posted).toMatchObject({ ok: true });
         const history = await slack("conversations.history", { channel: posted.channel });
         const person = await scim(server, "Users", { userName: "kim" });
-        // A bot's maker is a new field, whose id would shift the numbering of the others.
-        const bots = JSON.parse(await post("/v1/Chat/ListBots", ada.token));
-        const json = stable(JSON.stringify(bots, (key, it) => (key === "maker" ? undefined : it)));
+        const json = stable(await post("/v1/Chat/ListBots", ada.token));
         // Slack's and SCIM's ids and times have many names, so only their shapes are compared.
         const shapes = JSON.stringify({ posted, history, person }, (key, value) =>
           typeof value === "object" || key === "type" ? value : typeof value,
         );
         return { hook, json, shapes: JSON.parse(shapes) };
       });
-      expect(now).toMatchObject(before);
-    });
-
-    test("has a browser SDK that still signs up over /session", async () => {
-      const { ParleyClient, webSocketCarrier } = loadReleased("@parley/client/browser");
-      const client = new ParleyClient({ servers: current.http, carrier: webSocketCarrier() });
-      onTestFinished(() => client.close());
-      await client.start();
-      const { account } = await client.register({ username: "wes", password: PASSWORD });
-      expect(account.username).toBe("wes");
+      expect(numberedAs(before, now)).toMatchObject(before);
     });
   });
 });

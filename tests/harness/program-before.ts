@@ -2,13 +2,15 @@
 import { execFile, execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { promisify } from "node:util";
 
 const ROOT = join(import.meta.dirname, "../..");
 /** The releases share most packages with this tree, so npm's cache has them already. */
 const INSTALL =
   "ci --prefer-offline --ignore-scripts --no-audit --no-fund --include=dev --workspace=apps";
+/** From 0.4.0 on, git does not hold it. */
+const GENERATED = "packages/protocol/src/generated";
 /** The first release has no bundle. */
 const BUILDS = ["scripts/build-server.mjs", "scripts/build-web.mjs"];
 
@@ -28,8 +30,10 @@ function release(version: string, commit: string, stateVersion: number): Release
 export const FIRST_RELEASE = release("0.1.0", "414fa0df075f4a4fdcb5c7994a3dfd348884ec7e", 19);
 export const RELEASE_0_2_0 = release("0.2.0", "2d930f0a5a881096a431a9dfd258fd5400ef0387", 21);
 export const RELEASE_0_3_0 = release("0.3.0", "ef0e69324facf7c55308ea3c6e828b8a96ee19c1", 22);
+export const RELEASE_0_4_0 = release("0.4.0", "733e8ddea19f765853aa41cdbad3ae2c78d0cd13", 23);
+export const LAST_RELEASE = RELEASE_0_4_0;
 /** Their servers run beside new ones. */
-export const ROLLING_RELEASES = [RELEASE_0_2_0, RELEASE_0_3_0];
+export const ROLLING_RELEASES = [RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0];
 export const RELEASES = [FIRST_RELEASE, ...ROLLING_RELEASES];
 
 /** Whether `release` has what `since` brought. */
@@ -37,10 +41,22 @@ export function isAtLeast(release: Release, since: Release): boolean {
   return RELEASES.indexOf(release) >= RELEASES.indexOf(since);
 }
 
+/** That release, and all later ones. */
+export function releasesSince(since: Release): Release[] {
+  return RELEASES.filter((one) => isAtLeast(one, since));
+}
+
 /** False in a shallow clone or a source archive. */
 export const HAS_HISTORY = RELEASES.every(
   ({ commit }) => spawnSync("git", ["cat-file", "-e", commit], { cwd: ROOT }).status === 0,
 );
+
+/** With the release's own generator, which is among the root's packages. */
+function generateCode(cwd: string): void {
+  const PATH = `${join(cwd, "node_modules/.bin")}${delimiter}${process.env.PATH}`;
+  const env = { ...process.env, PATH };
+  execFileSync(process.execPath, ["scripts/generate.mjs", "--code-only"], { cwd, env });
+}
 
 /** The path of the release's `parley` command. The first call needs the npm registry. */
 export function programBefore({ commit, root }: Release): string {
@@ -51,7 +67,9 @@ export function programBefore({ commit, root }: Release): string {
   try {
     const input = execFileSync("git", ["archive", commit], { cwd: ROOT, maxBuffer: 2 ** 30 });
     execFileSync("tar", ["-x"], { cwd, input });
-    execFileSync("npm", INSTALL.split(" "), { cwd });
+    const needsCode = !existsSync(join(cwd, GENERATED));
+    execFileSync("npm", [...INSTALL.split(" "), `--include-workspace-root=${needsCode}`], { cwd });
+    if (needsCode) generateCode(cwd);
     for (const script of BUILDS.filter((path) => existsSync(join(cwd, path)))) {
       execFileSync(process.execPath, [script], { cwd, stdio: "pipe" });
     }

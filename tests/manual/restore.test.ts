@@ -9,7 +9,7 @@ import { HAS_SWIFT, Swift } from "../../packages/backup/test/swift.ts";
 import { CHROMIUM, hasNoViolations, launchChromium } from "../browser/chromium.ts";
 import { MAIL_PASSWORD, MailServer, WebServer } from "../harness/outside.ts";
 import { printed } from "../harness/pages.ts";
-import { HAS_HISTORY, ROLLING_RELEASES } from "../harness/program-before.ts";
+import { HAS_HISTORY, RELEASE_0_2_0, RELEASE_0_3_0 } from "../harness/program-before.ts";
 import { TestPushService, trusting } from "../harness/push-service.ts";
 import { until } from "../harness/until.ts";
 import { PASSWORD } from "../install/support/shell.ts";
@@ -220,7 +220,7 @@ describe.runIf(HAS_SWIFT)("the page on restoring", { timeout: 600_000 }, () => {
     const [one, two] = [lab.machine(1), lab.machine(2)];
     await one.run(`n=1\n${block(1)}`);
     await two.run(`n=2\n${block(1).replace("$n", "$n --end-sign-ins")}`);
-    for (const release of HAS_HISTORY ? ROLLING_RELEASES : []) {
+    for (const release of HAS_HISTORY ? [RELEASE_0_2_0, RELEASE_0_3_0] : []) {
       await one.install(release);
       const server = one.start("parley server --id 1 --config /etc/parley/parley.yaml");
       await expect.poll(() => server.output.join("\n")).toContain("run a newer Parley");

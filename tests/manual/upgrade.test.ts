@@ -64,7 +64,7 @@ async function expectRefusedForGood(lab: Lab, release: Release): Promise<void> {
   await lab.own.run(add);
 }
 
-describe.runIf(HAS_HISTORY)("the manual's upgrade", { tags: "slow", timeout: 600_000 }, () => {
+describe.runIf(HAS_HISTORY)("the manual's upgrade", { timeout: 600_000 }, () => {
   test.for(ROLLING_RELEASES)(
     "P1–P5: from $version, it stores each message of that release's SDK once",
     async (release, context) => {

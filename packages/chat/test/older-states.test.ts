@@ -94,9 +94,12 @@ Only if no release has version ${version}: take its entry out of older-states.js
   },
 );
 
-// Random commands seldom get far with accounts. These are stories of `access/`, and 0.3.0 itself
-// has computed their hashes.
-test("P3: sign-ins, links, SSO, SCIM and imports lead to the states of 0.3.0", () => {
-  const { log = "", hash } = recorded["22 with people"] ?? {};
+// Random commands seldom get far with accounts. These are stories of `access/`, and each release
+// itself has computed their hashes.
+test.each([
+  ["0.3.0", "22 with people"],
+  ["0.4.0", "23 with people"],
+])("P3: sign-ins, links, SSO, SCIM and imports lead to the states of %s", (_, key) => {
+  const { log = "", hash } = recorded[key] ?? {};
   expect(hashAfter(unpacked(log))).toBe(hash);
 });

@@ -110,7 +110,7 @@ async function stateVersion({ address }: Server): Promise<number | undefined> {
   return (await statusOf(address))?.stateVersion;
 }
 
-const SLOW = { tags: "slow", timeout: 600_000 };
+const LONG = { timeout: 600_000 };
 const [first, second, third] = servers as [Server, Server, Server];
 
 /** Starts three servers of the release, and people who write to them. */
@@ -142,7 +142,7 @@ function untilVersionRises(): Promise<void> {
 
 test.for(ROLLING_RELEASES)(
   "P1–P5, P9: servers of $version and new ones have one state, and take over each other's files",
-  SLOW,
+  LONG,
   async (release, { skip }) => {
     skip(!HAS_HISTORY, "it needs the project's history");
     const people = await startCluster(release);
@@ -165,11 +165,18 @@ test.for(ROLLING_RELEASES)(
 );
 
 test(
-  "P1–P5: a new server refuses peers of 0.1.0, and says to upgrade with all stopped, which works",
-  SLOW,
+  "P1–P5: a new server refuses peers of 0.1.0, 0.2.0 takes its log back, and an upgrade with all stopped works",
+  LONG,
   async ({ skip }) => {
     skip(!HAS_HISTORY, "it needs the project's history");
     const people = await startCluster(FIRST_RELEASE);
+    const before = programBefore(RELEASE_0_2_0);
+    const hasOldLog = ({ id }: Server) => existsSync(highWaterPath(join(dir, `n${id}/parley.db`)));
+    const raftId = async () =>
+      (await statusOf(first.address))?.members.find(({ id }) => id === 1)?.raftId;
+    await change(first, before);
+    expect(hasOldLog(first)).toBe(true);
+    const identity = await raftId();
 
     await first.process.stop();
     run(first, undefined);
@@ -181,41 +188,19 @@ test(
     const count = people.acknowledged.length;
     await until(() => people.acknowledged.length > count + 30, "the old majority to go on");
     await expect.poll(() => statusOf(first.address)).toMatchObject({ hasQuorum: false });
-
-    await Promise.all(servers.map(({ process }) => process.stop()));
-    for (const server of servers) run(server, undefined);
-    await untilVersionRises();
-    await expectBack(first);
     // The first start has converted the log.
-    expect(existsSync(highWaterPath(join(dir, "n1/parley.db")))).toBe(false);
-    await verify(people, addresses());
-  },
-);
-
-test(
-  "P1–P5: 0.2.0 takes back a log of 0.1.0 that a new server converted",
-  SLOW,
-  async ({ skip }) => {
-    skip(!HAS_HISTORY, "it needs the project's history");
-    const people = await startCluster(FIRST_RELEASE);
-    const before = programBefore(RELEASE_0_2_0);
-    const hasOldLog = () => existsSync(highWaterPath(join(dir, "n1/parley.db")));
-    await change(first, before);
-    await change(second, before);
-    expect(hasOldLog()).toBe(true);
-
-    await first.process.stop();
-    run(first, undefined);
-    await until(async () => (await statusOf(first.address)) !== undefined, "the new server");
-    expect(hasOldLog()).toBe(false);
-    const raftId = async () =>
-      (await statusOf(first.address))?.members.find(({ id }) => id === 1)?.raftId;
-    const identity = await raftId();
+    expect(hasOldLog(first)).toBe(false);
 
     await change(first, before);
     // A server that took its disk for lost would come back under a new identity.
     expect(await raftId()).toBe(identity ?? assert.fail("server 1 is no member"));
     await lead(first);
+
+    await Promise.all(servers.map(({ process }) => process.stop()));
+    for (const server of servers) run(server, undefined);
+    await untilVersionRises();
+    await expectBack(first);
+    expect(servers.filter(hasOldLog)).toEqual([]);
     await verify(people, addresses());
   },
 );

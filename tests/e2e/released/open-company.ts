@@ -1,10 +1,11 @@
-// The company that 0.3.0 stored still works: its credentials are accepted, and what waited happens.
+// The company that a release stored still works: its credentials count, and what waited happens.
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { TOTP } from "otpauth";
 import { SMTPServer } from "smtp-server";
 import { expect, onTestFinished } from "vitest";
+import { isAtLeast, RELEASE_0_4_0, type Release } from "../../harness/program-before.ts";
 import { type Fields, failureOf, reasonOf, Stranger } from "../../harness/stranger.ts";
 import { until } from "../../harness/until.ts";
 import { type LoneServer, PASSWORD } from "./lone-server.ts";
@@ -17,6 +18,7 @@ import {
   signOn,
   startProvider,
 } from "./outside.ts";
+import { SCHEDULED_POST } from "./sample-0.4.0.ts";
 import { DUE_AFTER_MS, FILM_SHA256, PIECE, SECRETS } from "./sample-company.ts";
 import type { RecordedCompany } from "./stored.ts";
 
@@ -118,6 +120,7 @@ async function expectWhatWaited(
   server: LoneServer,
   company: RecordedCompany,
   token: string,
+  release: Release,
 ): Promise<void> {
   const { port, mails } = await startMailServer();
   await server.stop();
@@ -131,6 +134,9 @@ async function expectWhatWaited(
     .poll(async () => (await ada.chat("ListLater")).items)
     .toMatchObject([{ text: "Water the plants", due_revision: expect.toSatisfy(Boolean) }]);
   expect((await bodiesIn(ada, team)).filter((body) => body === "Scheduled")).toHaveLength(1);
+  if (isAtLeast(release, RELEASE_0_4_0)) {
+    await expect.poll(() => bodiesIn(ada, team)).toContain(SCHEDULED_POST);
+  }
   await expect.poll(() => bodiesIn(ada, brief)).not.toContain("First in brief");
   expect(await bodiesIn(ada, held)).toEqual(["First in held"]);
 }
@@ -140,10 +146,11 @@ export async function expectCompanyToWork(
   server: LoneServer,
   company: RecordedCompany,
   token: string,
+  release: Release,
 ): Promise<void> {
   const { entries } = await clientOf(server, token).chat("ListAudit", { page_size: 1_000 });
   expect((entries as Fields[]).slice(-company.audit.length)).toMatchObject(company.audit);
   await expectWaysIn(server, company);
   await expectWriters(server, company);
-  await expectWhatWaited(server, company, token);
+  await expectWhatWaited(server, company, token, release);
 }

@@ -2,7 +2,8 @@
 //
 // walk.jsonl is what its commands print. files.tar.gz has a killed server's data folder, a backup,
 // an outbox with unsent messages, the server's answers to some reads, and since 0.3.0 an export.
-// The archive is made once: its age is part of the test.
+// Since 0.4.0, two more archives have folders from `cluster init`.
+// An archive is made once: its age is part of the test.
 import assert from "node:assert";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
@@ -12,12 +13,14 @@ import {
   isAtLeast,
   programBefore,
   RELEASE_0_3_0,
+  RELEASE_0_4_0,
   RELEASES,
   type Release,
 } from "../../harness/program-before.ts";
 import { type Fields, Stranger } from "../../harness/stranger.ts";
 import { until } from "../../harness/until.ts";
 import { LoneServer } from "./lone-server.ts";
+import { folderArchiveOf, recordManagedFolders } from "./managed-folder.ts";
 import {
   connectAppUntil,
   mailSettings,
@@ -32,12 +35,14 @@ import { readAll, writeSampleChat } from "./sample-chat.ts";
 import { type SampleCompany, SECRETS } from "./sample-company.ts";
 import { releasedClient } from "./sdk.ts";
 import { archiveOf, type Recorded, type RecordedCompany, walkFileOf } from "./stored.ts";
+import { recordStories } from "./stories.ts";
 import { STEPS, walk } from "./walk.ts";
 
 async function recordWalk(release: Release): Promise<void> {
   const steps = STEPS.filter(({ since }) => isAtLeast(release, since));
   const seen = await walk(steps, { server: release, command: () => release });
-  for (const { line } of steps) assert.equal(seen[line]?.code, Number(line[0]), line);
+  const unexpected = Object.entries(seen).filter(([line, { code }]) => code !== Number(line[0]));
+  assert.deepEqual(unexpected, []);
   const lines = Object.entries(seen).map((entry) => `${JSON.stringify(entry)}\n`);
   writeFileSync(walkFileOf(release), lines.join(""));
 }
@@ -118,3 +123,7 @@ assert(release, `name a release: ${RELEASES.map(({ version }) => version).join("
 mkdirSync(dirname(archiveOf(release)), { recursive: true });
 await recordWalk(release);
 if (!existsSync(archiveOf(release))) await recordFiles(release);
+if (isAtLeast(release, RELEASE_0_4_0) && !existsSync(folderArchiveOf(release, "restored"))) {
+  await recordManagedFolders(release);
+}
+if (isAtLeast(release, RELEASE_0_4_0)) await recordStories(release);

@@ -4,11 +4,14 @@ import {
   isAtLeast,
   RELEASE_0_2_0,
   RELEASE_0_3_0,
+  RELEASE_0_4_0,
   type Release,
 } from "../../harness/program-before.ts";
 import type { Fields, Stranger } from "../../harness/stranger.ts";
+import { until } from "../../harness/until.ts";
 import { PASSWORD } from "./lone-server.ts";
 import { type By, type Call, idOf, PIXEL } from "./sample.ts";
+import { writeSample040 } from "./sample-0.4.0.ts";
 import { type SampleCompany, writeSampleCompany } from "./sample-company.ts";
 
 export interface SampleChat {
@@ -85,6 +88,14 @@ export async function writeSampleChat(client: Stranger, release: Release): Promi
   const company = isAtLeast(release, RELEASE_0_3_0)
     ? await writeSampleCompany(by, ada, bob)
     : undefined;
+  if (company && isAtLeast(release, RELEASE_0_4_0)) {
+    reads.push(...(await writeSample040(by, ada, bob, company.rooms.team)));
+    // A job erases the deleted room, and the answers must not depend on when.
+    await until(async () => {
+      const { rooms } = await client.chat("ListLegalHolds");
+      return (rooms as Fields[]).every(({ deleted }) => !deleted);
+    }, "the deleted room to be erased");
+  }
   return { roomId: room_id, replies, reads: [...reads, ...(company?.reads ?? [])], company };
 }
 

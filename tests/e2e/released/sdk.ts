@@ -40,7 +40,7 @@ function membersOf(value: unknown): string[] {
   return [...own.map(String), ...membersOf(Object.getPrototypeOf(value))];
 }
 
-function declaredIn(file: string): string[] {
+export function declaredIn(file: string): string[] {
   const { staticExports } = parseSync(file, readFileSync(file, "utf8")).module;
   return staticExports
     .flatMap(({ entries }) => entries)

@@ -8,6 +8,7 @@ import {
   programBefore,
   RELEASE_0_2_0,
   RELEASE_0_3_0,
+  RELEASE_0_4_0,
   type Release,
 } from "../../harness/program-before.ts";
 import { writeZip } from "../../harness/slack-export.ts";
@@ -160,7 +161,36 @@ const STEPS_SINCE_0_3 = `
 1 ada files move --json
 0 ada server --check --config config.yaml
 1 ada rejoin --id 1 --config config.yaml
-0 ada make-owner fay --json
+`;
+/** Only what is new: its other spellings run the same commands as the steps above. */
+const STEPS_SINCE_0_4 = `
+0 fay login --username fay --json
+0 ada room create plans --json
+0 ada message send plans draft --at 2h --json
+0 ada scheduled edit {id} final --json
+0 ada remind me in 10 minutes to call Tom --json
+0 ada remind 1h 30m walk --json
+0 ada scheduled list --json
+0 ada message search --lenient --json -- in:#team -question
+0 ada invites create plans --guest --json
+0 ada room archive plans --json
+0 ada room unarchive plans --json
+0 ada notifications pause 1h --json
+0 ada notifications quiet-days sat,sun --time-zone Europe/Oslo --json
+0 fay bot create poll --manifest manifest.yaml --yes --json
+0 fay bot update poll --order strict --json
+0 fay bot token poll --client-secret --json
+0 ada user credentials fay --json
+0 ada user deactivate fay --dry-run --json
+0 ada user deactivate fay --keep-webhooks --json
+0 ada user review --json
+0 ada bot adopt poll --json
+1 ada bot keep-webhook 1 --json
+0 ada team legal-holds --json
+0 ada import invite --links --json
+0 ada import reassign ines ada --yes --json
+0 ada import undo --yes --json
+0 ada user reactivate fay --json
 `;
 /** They come last: later commands would find the certificates, and use TLS. */
 const LAST_STEPS = `
@@ -186,9 +216,18 @@ export const STEPS: readonly Step[] = [
   ...stepsSince(FIRST_RELEASE, FIRST_STEPS),
   ...stepsSince(RELEASE_0_2_0, STEPS_SINCE_0_2),
   ...stepsSince(RELEASE_0_3_0, STEPS_SINCE_0_3),
+  ...stepsSince(RELEASE_0_4_0, STEPS_SINCE_0_4),
+  // Ada is the owner until here.
+  ...stepsSince(RELEASE_0_3_0, "0 ada make-owner fay --json"),
   ...stepsSince(FIRST_RELEASE, LAST_STEPS),
 ];
 
+const MANIFEST = `
+display_information: {name: Poll}
+features: {slash_commands: [{command: /poll, description: Asks everybody}]}
+oauth_config: {scopes: {bot: ["chat:write", commands]}}
+settings: {socket_mode_enabled: true}
+`;
 const SLACK_EXPORT = {
   "users.json": [{ id: "U1", name: "ines" }],
   "channels.json": [{ id: "C1", name: "from-slack", members: ["U1"] }],
@@ -203,7 +242,7 @@ interface Seen {
 
 /** Fields that depend on chance, timing or the state version. */
 const VARYING =
-  /^(token|link|secret|sha256|term|lag|online|connections|sessions|expires)$|_version$|_ms$|revision$|index$|hash$|bytes$|uuid$/;
+  /^(token|link|(client_)?secret|origin|sha256|term|lag|online|connections|sessions|expires)$|_version$|_ms$|revision$|index$|hash$|bytes$|uuid$/;
 const IDS = /(^|_)ids?$|^mentions$/;
 
 /**
@@ -220,13 +259,40 @@ export function stable(json: string, ids: unknown[] = []): unknown {
   // A webhook's username ends in its id.
   return JSON.parse(json.replace(/\balerts-\d+/g, "alerts-ID"), function (key, value) {
     if (key === "public_key") return `${value.data.length} bytes`;
+    // The health of apps and outside services changes from moment to moment.
+    if (key === "dependencies") return typeof value;
     // A picture's version is a log index, unlike a message's.
     if (key === "version" && "media_type" in this) return typeof value;
     // An audit entry's id is a count, which may equal any other id by chance.
     if (key === "id" && "action" in this) return typeof value;
+    if (key === "detail" && this.action === "invite.create") return numbered(Number(value));
     if (IDS.test(key)) return numbered(value);
     return VARYING.test(key) && typeof value !== "object" ? typeof value : value;
   });
+}
+
+/**
+ * Gives the ids in `seen` the numbers that they have in `recorded`, one to one. Otherwise a new
+ * field with an id would shift the numbers of all later ones.
+ */
+export function numberedAs(
+  recorded: unknown,
+  seen: unknown,
+  pairs = new Map<string, string>(),
+): unknown {
+  if (typeof seen === "object" && seen !== null) {
+    const renumber = (value: unknown, key: string | number) =>
+      numberedAs(Object(recorded)[key], value, pairs);
+    if (Array.isArray(seen)) return seen.map(renumber);
+    return Object.fromEntries(
+      Object.entries(seen).map(([key, value]) => [key, renumber(value, key)]),
+    );
+  }
+  const typeOfId = (value: unknown) => /^(number|string) \d+$/.exec(String(value))?.[1];
+  if (typeOfId(seen) === undefined || typeOfId(seen) !== typeOfId(recorded)) return seen;
+  const isTaken = [...pairs.values()].includes(String(recorded));
+  if (!pairs.has(String(seen)) && !isTaken) pairs.set(String(seen), String(recorded));
+  return pairs.get(String(seen)) ?? "another id";
 }
 
 interface Programs {
@@ -246,6 +312,7 @@ export async function walk(
   writeFileSync(join(server.dir, "notes.txt"), "Bring cake.");
   writeFileSync(join(server.dir, "me.png"), PIXEL);
   writeFileSync(join(server.dir, "people.csv"), "username,name\ncleo,Cleo Park\ndora,Dora Ruiz\n");
+  writeFileSync(join(server.dir, "manifest.yaml"), MANIFEST);
   await writeZip(join(server.dir, "slack.zip"), Object.entries(SLACK_EXPORT));
   const seen: Record<string, Seen> = {};
   const ids: unknown[] = [];

@@ -1,0 +1,65 @@
+// The input whose meaning is known to have changed.
+import { type Difference, REFUSED, type Reader } from "./compare.ts";
+import { formats, slackTexts } from "./messages.ts";
+import { localDays, searches } from "./searches.ts";
+import { settings } from "./settings.ts";
+import { reminders, scheduledTexts, times } from "./times.ts";
+
+export interface Change {
+  /** The words by which docs/operating/upgrade.md names it. */
+  readonly documentedAs: string;
+  /** Each of them must meet it. */
+  readonly readers: readonly Reader[];
+  /** Keep it narrow, because it hides whatever else it covers. */
+  covers(difference: Difference): boolean;
+}
+
+/** Wrong results of the last release. A new meaning for input that was read rightly is none. */
+export const CORRECTIONS: readonly Change[] = [];
+
+const textAfterTime = (meaning: unknown) => (meaning as { rest: string }).rest;
+
+export const CHANGES_IN_0_4_0: readonly Change[] = [
+  {
+    documentedAs: "`at 1` to `at 6`",
+    readers: [times, scheduledTexts, reminders],
+    covers: ({ text }) => /at [1-6]( |$)/.test(text),
+  },
+  {
+    documentedAs: "`-word` in a lenient search",
+    readers: [searches],
+    covers: (one) => "lenient" in one && one.lenient === true && /(^|[ "”])-\p{L}/u.test(one.text),
+  },
+  {
+    documentedAs: "words of a time in the text",
+    readers: [scheduledTexts, reminders],
+    // With the further words, the time may be past or invalid.
+    covers: ({ before, after }) =>
+      after === REFUSED || textAfterTime(after).length < textAfterTime(before).length,
+  },
+  {
+    documentedAs: "`on:today`",
+    readers: [localDays],
+    covers: ({ text }) => /(before|after|on):(today|yesterday)/i.test(text),
+  },
+  {
+    documentedAs: "an unknown language after a code fence",
+    readers: [formats],
+    covers: ({ text }) => /```(?!(js|sql)\s)[\w#]+\r?\n/.test(text),
+  },
+  {
+    documentedAs: "a tool's mention of a user group",
+    readers: [slackTexts],
+    covers: ({ text }) => text.includes("@backend"),
+  },
+  {
+    documentedAs: "`client_id: 007`",
+    readers: [settings],
+    covers: ({ text }) => /^(sign_on|mail)\..*\b(007|1e3|0x1F)\b/.test(text),
+  },
+  {
+    documentedAs: "`guest_groups: a, b`",
+    readers: [settings],
+    covers: ({ text }) => /guest_groups: .*[,;]/.test(text),
+  },
+];
