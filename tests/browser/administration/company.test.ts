@@ -1,5 +1,6 @@
 // A new administrator's first hour, with a real provider: from an empty cluster to colleagues in
 // it.
+
 import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { TOTP } from "otpauth";
@@ -11,8 +12,10 @@ import { until } from "../../harness/until.ts";
 import { hasNoViolations } from "../chromium.ts";
 import { stageForTest } from "../stage.ts";
 import { say } from "../steps/composer.ts";
+import { delivered } from "../steps/messages.ts";
 import {
   confirming,
+  fullyLoaded,
   manage,
   openAccount,
   openConsole,
@@ -60,13 +63,14 @@ async function company(nodes = 1) {
   await press(ada, "Continue with Acme ID");
   await atProvider(ada, "ada");
   await say(ada, "Hello from the provider");
+  await fullyLoaded(ada);
   await boss.getByRole("log").getByText("Hello from the provider").waitFor();
   return { stage, provider, arrive, boss, ada, link };
 }
 
 describe("a company", () => {
-  test("is set up on one screen, and a colleague signs on into its default room", async () => {
-    const { arrive, boss, ada, link } = await company();
+  test("is set up on one screen, and a colleague signs on into its default room, and in a terminal by a code", async () => {
+    const { stage, arrive, boss, ada, link } = await company();
     expect(link).toContain("/join#");
     await expect.poll(() => ada.title()).toBe("#general · Acme");
     await openConsole(boss, "Audit log");
@@ -76,22 +80,7 @@ describe("a company", () => {
     await expect
       .poll(() => visitor.locator("img").evaluate((it: HTMLImageElement) => it.naturalWidth))
       .toBe(120);
-  });
 
-  test("a sign-on ends at another node when its own is killed", async () => {
-    const { stage, ada } = await company(3);
-    const { page } = await stage.arrive("bea", { node: 3, hasWorker: true });
-    await page.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
-    await press(page, "Continue with Acme ID");
-    await page.getByLabel("Work name").waitFor();
-    stage.cluster.kill(3);
-    await atProvider(page, "bea");
-    await say(page, "My node is gone");
-    await ada.getByRole("log").getByText("My node is gone").waitFor();
-  });
-
-  test("a terminal signs in by a code", async () => {
-    const { stage, ada } = await company();
     const env = { XDG_STATE_HOME: stage.cluster.dir };
     const login = new ParleyProcess(
       ["login", "--browser", "--server", stage.cluster.addresses.join()],
@@ -106,56 +95,16 @@ describe("a company", () => {
     await expect.poll(() => login.stdout).toContain("Signed in as ada.");
   });
 
-  test("the console says that the identity provider is down", async () => {
-    const { provider, boss } = await company();
-    provider.before = () => "down";
-    const row = boss.getByRole("row", { name: /Identity provider Failing since .* on node 1/ });
-    await openConsole(boss, "Overview");
-    await until(async () => {
-      await boss.reload();
-      await boss.getByRole("table", { name: "Outside services" }).waitFor();
-      return await row.isVisible();
-    }, "a probe to fail");
-    await hasNoViolations(boss);
-  });
-
-  test("a custom emoji shows in messages and reactions", async () => {
-    const { boss, ada } = await company();
-    await openConsole(boss, "Emoji");
-    await boss
-      .getByLabel("Add pictures")
-      .setInputFiles({ name: "Ship It.svg", mimeType: "image/svg+xml", buffer: Buffer.from(LOGO) });
-    await boss.getByRole("img", { name: ":ship_it:" }).waitFor();
-    await say(ada, "At 10:30:45 :ship_it: :unknown:");
-    const pictures = ada.getByRole("log").getByRole("img", { name: ":ship_it:" });
-    await pictures.hover();
-    await ada
-      .getByRole("button", { name: /^Add.* reaction/ })
-      .last()
-      .click();
-    await ada.getByRole("gridcell", { name: "ship_it" }).waitFor();
-    await ada.getByRole("gridcell", { name: "ship_it" }).click();
-    await ada.getByRole("button", { name: ":ship_it:, 1" }).getByRole("img").waitFor();
-  });
-
-  test("people save their own data as a zip", async () => {
-    const { ada } = await company();
-    await openAccount(ada, "Security");
-    const [saved] = await Promise.all([ada.waitForEvent("download"), press(ada, "Export my data")]);
-    const zip = readFileSync(await saved.path(), "utf8");
-    expect(zip).toMatch(/^PK.*users\.json.*Hello from the provider.*channels\.json/s);
-    await hasNoViolations(ada);
-  });
-
-  test("retention says what would go, and then it leaves the page", async () => {
-    const { boss, ada } = await company();
-    await openConsole(boss, "Storage");
-    await press(boss, "Retention");
-    await fill(boss, "Days to keep messages", "0.0001");
-    await press(boss, "Save");
-    await boss.getByText(/deleted now/).waitFor();
-    await press(boss, "Delete old messages");
-    await expect.poll(() => ada.getByText("Hello from the provider").count()).toBe(0);
+  test("a sign-on ends at another node when its own is killed", async () => {
+    const { stage, ada } = await company(3);
+    const { page } = await stage.arrive("bea", { node: 3, hasWorker: true });
+    await page.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
+    await press(page, "Continue with Acme ID");
+    await page.getByLabel("Work name").waitFor();
+    stage.cluster.kill(3);
+    await atProvider(page, "bea");
+    await say(page, "My node is gone");
+    await ada.getByRole("log").getByText("My node is gone").waitFor();
   });
 
   test("the console manages people, groups, rooms and calls", async () => {
@@ -263,7 +212,7 @@ describe("a company", () => {
     await ada.getByText("The account ada is deactivated.").waitFor();
   });
 
-  test("the owner connects, turns passwords off, and gets in while the provider is down", async () => {
+  test("the owner connects, turns passwords off, and gets in while the provider is down, as the console says", async () => {
     const { provider, arrive, boss } = await company();
     await openConsole(boss, "Sign-in");
     await openAccount(boss, "Security");
@@ -296,6 +245,62 @@ describe("a company", () => {
     const second = await withPassword();
     await fill(second, "Code", recoveryCode);
     await press(second, "Sign in");
-    await second.getByRole("link", { name: "Administration" }).waitFor();
+    const row = second.getByRole("row", { name: /Identity provider Failing since .* on node 1/ });
+    await openConsole(second, "Overview");
+    await until(async () => {
+      await second.reload();
+      await second.getByRole("table", { name: "Outside services" }).waitFor();
+      return await row.isVisible();
+    }, "a probe to fail");
+    await hasNoViolations(second);
+  });
+});
+
+/** A new cluster with its owner and Ada, who have passwords. */
+async function team() {
+  const stage = await stageForTest();
+  const boss = await stage.member("boss", { room: "general" });
+  const ada = await stage.member("ada", { room: "general" });
+  return { boss: boss.page, ada: ada.page };
+}
+
+describe("a team", () => {
+  test("a custom emoji shows in messages and reactions", async () => {
+    const { boss, ada } = await team();
+    await openConsole(boss, "Emoji");
+    await boss
+      .getByLabel("Add pictures")
+      .setInputFiles({ name: "Ship It.svg", mimeType: "image/svg+xml", buffer: Buffer.from(LOGO) });
+    await boss.getByRole("img", { name: ":ship_it:" }).waitFor();
+    await say(ada, "At 10:30:45 :ship_it: :unknown:");
+    const pictures = ada.getByRole("log").getByRole("img", { name: ":ship_it:" });
+    await pictures.hover();
+    await ada
+      .getByRole("button", { name: /^Add.* reaction/ })
+      .last()
+      .click();
+    await ada.getByRole("gridcell", { name: "ship_it" }).waitFor();
+    await ada.getByRole("gridcell", { name: "ship_it" }).click();
+    await ada.getByRole("button", { name: ":ship_it:, 1" }).getByRole("img").waitFor();
+  });
+
+  test("people save their own data as a zip; retention says what would go, and then it leaves the page", async () => {
+    const { boss, ada } = await team();
+    await say(ada, "Hello, all");
+    await delivered(ada, "Hello, all");
+    await openAccount(ada, "Security");
+    const [saved] = await Promise.all([ada.waitForEvent("download"), press(ada, "Export my data")]);
+    const zip = readFileSync(await saved.path(), "utf8");
+    expect(zip).toMatch(/^PK.*users\.json.*Hello, all.*channels\.json/s);
+    await hasNoViolations(ada);
+    await ada.keyboard.press("Escape");
+
+    await openConsole(boss, "Storage");
+    await press(boss, "Retention");
+    await fill(boss, "Days to keep messages", "0.0001");
+    await press(boss, "Save");
+    await boss.getByText(/deleted now/).waitFor();
+    await press(boss, "Delete old messages");
+    await expect.poll(() => ada.getByText("Hello, all").count()).toBe(0);
   });
 });

@@ -50,7 +50,7 @@ describe("bots", () => {
     };
     expect(await post(url, { blocks: [{ type: "actions", elements: [resolve] }] })).toBe("200 ok");
     await page.getByText("A webhook can only post").waitFor();
-    expect(await page.locator(".bot-card button").isDisabled()).toBe(true);
+    await expect.poll(() => page.locator(".bot-card button").isDisabled()).toBe(true);
     await confirming(page, () => page.getByRole("button", { name: "Delete" }).click());
     await page.getByText("Webhook was deleted.").waitFor();
     await page.keyboard.press("Escape");

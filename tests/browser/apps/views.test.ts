@@ -94,11 +94,11 @@ describe("apps' views", () => {
     const form = page.getByRole("dialog", { name: "Ticket" });
     await owner.send(roomId, "The tap drips");
     await actOn(page.locator(".message", { hasText: "The tap drips" }), "Make a ticket of it");
-    expect(await form.getByLabel("Title").inputValue()).toBe("The tap drips");
+    await expect.poll(() => form.getByLabel("Title").inputValue()).toBe("The tap drips");
     const service = page.getByRole("combobox", { name: "Service" });
     await service.fill("hang");
     await page.getByText("The bot didn't answer.").waitFor();
-    expect(await service.inputValue()).toBe("hang");
+    await expect.poll(() => service.inputValue()).toBe("hang");
     await choose(page, "Service", "tap", "tap-api 🎉");
     await form.getByLabel("Details").fill("never mind");
     await confirming(page, () => page.keyboard.press("Escape"));
@@ -173,6 +173,6 @@ describe("a team's first app", () => {
     await composer(page).fill("/ticket The tap drips");
     await composer(page).press("Enter");
     const form = page.getByRole("dialog", { name: "Ticket" });
-    expect(await form.getByLabel("Title").inputValue()).toBe("The tap drips");
+    await expect.poll(() => form.getByLabel("Title").inputValue()).toBe("The tap drips");
   });
 });

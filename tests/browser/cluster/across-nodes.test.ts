@@ -202,7 +202,7 @@ describe("people at different nodes", () => {
     await turnAway(desk.page);
     await expect.poll(() => textIn(composer(phone.page))).toMatch(/!$/);
     await phone.page.keyboard.type("Hi. ");
-    expect(await textIn(composer(phone.page))).toMatch(/^Hi\. Dear/);
+    await expect.poll(() => textIn(composer(phone.page))).toMatch(/^Hi\. Dear/);
 
     await composer(phone.page).press("Enter");
     await delivered(desk.page, "the plan");

@@ -84,9 +84,7 @@ describe(`hard times, PARLEY_SEED=${SEED}`, () => {
     await page.evaluate(() => {
       navigator.storage.persist = async () => document.body.toggleAttribute("data-persisted");
     });
-    // Going offline ends open connections.
-    network.trouble = "refused";
-    await hana.context.setOffline(true);
+    await network.setOffline(hana.context, true);
     for (const text of written.slice(4)) await say(page, text);
     await page.getByText("You're offline.").waitFor();
     await page.getByText(/messages will be sent later/).waitFor();
@@ -98,11 +96,10 @@ describe(`hard times, PARLEY_SEED=${SEED}`, () => {
     await page.locator("body[data-persisted]").waitFor();
     // A draft is no message; it stays where it is.
     await composer(page).fill("not yet");
-    network.trouble = "pass";
-    await hana.context.setOffline(false);
+    await network.setOffline(hana.context, false);
     await isWhole(hana, written);
     await connected(page);
-    expect(await textIn(composer(page))).toBe("not yet");
+    await expect.poll(() => textIn(composer(page))).toBe("not yet");
   });
 
   test("P5: more was said meanwhile than is told one by one: the newest is in sight", async () => {
@@ -272,7 +269,12 @@ describe("without a network", () => {
     await tom.send(beyond, "never opened before");
     await stage.enter(own, "beyond the tunnel");
     const { message } = await tom.send(await stage.enter(tom, "tunnel"), "mind the gap");
-    const person = await stage.browserOf(own, { room: "tunnel", hasWorker: true });
+    const network = await ownNetwork();
+    const person = await stage.browserOf(own, {
+      room: "tunnel",
+      browser: network.browser,
+      hasWorker: true,
+    });
     const { page, context } = person;
     const map = await diagram(page, "map.png");
     await tom.call("setAvatar", { data: map.buffer });
@@ -285,7 +287,7 @@ describe("without a network", () => {
     await page.locator(".author", { hasText: "Tom Okafor" }).first().waitFor();
     await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
 
-    await context.setOffline(true);
+    await network.setOffline(context, true);
     await page.locator(".pill", { hasText: "You're offline." }).waitFor();
     await page.getByRole("button", { name: "Room options" }).click();
     await page.getByRole("menuitem", { name: "Add to starred" }).click();
@@ -299,9 +301,9 @@ describe("without a network", () => {
     await page.locator(".side-panel").getByRole("alert").waitFor();
     await tab.getByRole("main").getByRole("button", { name: "Try again" }).waitFor();
     expect(await page.locator(".pill").textContent()).toBe("You're offline.");
-    expect(await failed.textContent()).toContain("You're offline.");
+    await expect.poll(() => failed.textContent()).toContain("You're offline.");
 
-    await context.setOffline(false);
+    await network.setOffline(context, false);
     await page.getByRole("img", { name: "map.png" }).waitFor();
     await page.locator(".people li", { hasText: "@tunneller" }).locator("img").waitFor();
     await expect.poll(() => page.getByRole("alert").count()).toBe(0);
@@ -358,17 +360,19 @@ describe("without a network", () => {
     await own.send(roomId, "Who has the rope?");
     await inTurns(Array.from({ length: 200 }), () => own.send(roomId, "drip"));
     await stage.enter(own, "daylight");
-    const place = { room: "cavern", hasWorker: true };
+    const network = await ownNetwork();
+    const place = { room: "cavern", browser: network.browser, hasWorker: true };
     const { page, context } = await stage.browserOf(own, place);
     const quote = page.locator(".message .quote");
     await page.locator(".message").first().waitFor();
     await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
     // The reply is stored while its room is closed, so that nothing asks for what it quotes.
     await roomRow(page, "daylight").click();
+    await page.getByRole("heading", { name: "daylight" }).waitFor();
     await own.send(roomId, "I found it", { replyToSeq: 1 });
     await expect.poll(() => cachedBodies(page)).toContain("I found it");
 
-    await context.setOffline(true);
+    await network.setOffline(context, true);
     await page.locator(".pill", { hasText: "You're offline." }).waitFor();
     await roomRow(page, "cavern").click();
     await quote.waitFor();
@@ -380,7 +384,7 @@ describe("without a network", () => {
     expect(await quote.textContent()).not.toContain("rope");
     await hasNoViolations(page);
 
-    await context.setOffline(false);
+    await network.setOffline(context, false);
     await quote.getByText("Who has the rope?").waitFor();
     expect(String(await saved(page, "map.txt"))).toBe("north");
     const { messages } = await own.call("history", { roomId, afterSeq: 202, consistency: 2 });

@@ -1,5 +1,5 @@
 // A Chromium that reaches the nodes through proxies that fail on demand.
-import type { Browser } from "playwright-core";
+import type { Browser, BrowserContext } from "playwright-core";
 import { onTestFinished } from "vitest";
 import type { DevCluster } from "../../harness/dev-cluster.ts";
 import { type Trouble, TroubledLine, throughLines } from "../../harness/troubled-line.ts";
@@ -27,6 +27,12 @@ export class BadNetwork {
     const line = this.lines[node - 1];
     if (line === undefined) throw new Error(`there is no node ${node}`);
     return line;
+  }
+
+  /** Also ends open connections, which would keep a core of Chromium busy while it is offline. */
+  async setOffline(context: BrowserContext, isOffline: boolean): Promise<void> {
+    this.trouble = isOffline ? "refused" : "pass";
+    await context.setOffline(isOffline);
   }
 
   set trouble(trouble: Trouble) {

@@ -35,7 +35,7 @@ describe("the web app", () => {
     await composer(bea.page).pressSequentially(text.slice(0, half));
     stage.cluster.kill(serving);
     await composer(bea.page).pressSequentially(text.slice(half));
-    expect(await textIn(composer(bea.page))).toBe(text);
+    await expect.poll(() => textIn(composer(bea.page))).toBe(text);
     await composer(bea.page).press("Enter");
     await delivered(bea.page, text);
     await carl.page.getByText(text, { exact: true }).waitFor();
@@ -91,7 +91,7 @@ describe("the web app", () => {
     stage.cluster.signal(serving, "SIGSTOP");
     try {
       await composer(amy.page).pressSequentially(text.slice(20));
-      expect(await textIn(composer(amy.page))).toBe(text);
+      await expect.poll(() => textIn(composer(amy.page))).toBe(text);
       await composer(amy.page).press("Enter");
       await delivered(amy.page, text);
       expect(await servingNode(amy.page)).not.toBe(serving);
@@ -122,7 +122,7 @@ describe("the web app", () => {
     await change.fill("nought");
     await change.press("Enter");
     await one.getByText("too many servers are down").waitFor({ timeout: 10_000 });
-    expect(await textIn(change)).toBe("nought");
+    await expect.poll(() => textIn(change)).toBe("nought");
     await change.press("Escape");
     await fromRowMenu(two, "waiting room", "Add to starred");
     const refusal = two.getByRole("navigation").getByRole("alert");
@@ -179,7 +179,7 @@ describe("the web app", () => {
     expect(shown).toEqual(["lights on", "lights off"]);
     // The service worker leaves the node's other paths alone.
     await page.goto(`${stage.originOf(3)}/livez`);
-    expect(await page.locator("body").textContent()).toContain('"live":true');
+    await expect.poll(() => page.locator("body").textContent()).toContain('"live":true');
     expect(edgar.modals).toEqual([]);
   });
 

@@ -344,7 +344,7 @@ describe("opened files", () => {
     await dialog.getByText("can't open this file").waitFor();
     await close();
     await show("page.html");
-    expect(await dialog.locator("pre").textContent()).toBe(HTML);
+    await expect.poll(() => dialog.locator("pre").textContent()).toBe(HTML);
     await isReadable(page, "an opened text");
     await close();
     await show("budget.csv");

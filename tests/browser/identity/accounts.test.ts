@@ -57,7 +57,7 @@ describe("names", () => {
       await page.getByLabel("Username").fill(name);
       await page.getByRole("button", { name: "Create account" }).click();
       await page.getByRole("alert").filter({ hasText: why }).waitFor();
-      expect(await page.getByLabel("Username").inputValue()).toBe(name);
+      await expect.poll(() => page.getByLabel("Username").inputValue()).toBe(name);
     }
     await page.getByLabel("Username").fill("mal");
     await page.getByRole("button", { name: "Create account" }).click();
@@ -72,7 +72,7 @@ describe("names", () => {
       await page.getByLabel("Name", { exact: true }).fill(name);
       await page.getByRole("button", { name: "Create room" }).click();
       await page.getByRole("alert").filter({ hasText: why }).waitFor();
-      expect(await page.getByLabel("Name", { exact: true }).inputValue()).toBe(name);
+      await expect.poll(() => page.getByLabel("Name", { exact: true }).inputValue()).toBe(name);
     }
   });
 
@@ -206,8 +206,8 @@ describe("blocking", () => {
     await composer(tom.page).fill("softer words");
     await composer(tom.page).press("Enter");
     const send = tom.page.getByRole("button", { name: "Send", exact: true });
-    expect(await send.isDisabled()).toBe(true);
-    expect(await textIn(composer(tom.page))).toBe("softer words");
+    await expect.poll(() => send.isDisabled()).toBe(true);
+    await expect.poll(() => textIn(composer(tom.page))).toBe("softer words");
     await hasNoViolations(tom.page);
     // Another device knows it from the list of rooms.
     await tom.page.reload();
@@ -266,7 +266,7 @@ describe("signing out", () => {
     await editor(page).fill("typo");
     await openSignOut(page);
     await page.getByText("1 unsent file will be discarded: plan.txt").waitFor();
-    expect(await page.getByLabel("Unsent messages").inputValue()).toBe("typo");
+    await expect.poll(() => page.getByLabel("Unsent messages").inputValue()).toBe("typo");
     await page.getByRole("button", { name: "Discard and sign out" }).click();
     await page.getByLabel("Username").waitFor();
   });
@@ -297,12 +297,12 @@ describe("signing out", () => {
     await page.getByText("Name updated.").waitFor();
     const scheme = () => page.evaluate(() => getComputedStyle(document.body).colorScheme);
     await chooseOption(page.getByLabel("Theme"), "Dark");
-    expect(await scheme()).toBe("dark");
+    await expect.poll(() => scheme()).toBe("dark");
     await page.reload();
     await openAccount(page);
-    expect(await scheme()).toBe("dark");
+    await expect.poll(() => scheme()).toBe("dark");
     await chooseOption(page.getByLabel("Theme"), "System");
-    expect(await scheme()).toBe("light dark");
+    await expect.poll(() => scheme()).toBe("light dark");
     await openTab(page, "Security");
     await confirming(page, () => press(page, "End session"));
     await page.getByText("Session ended.").waitFor();

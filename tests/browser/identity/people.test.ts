@@ -81,7 +81,7 @@ describe("people", () => {
     await expect.poll(() => looks(page.locator(".message .avatar img"))).toBe("256 red");
     await button(page, "Remove picture").click();
     await expect.poll(() => page.locator(".avatar img").count()).toBe(0);
-    expect(await page.locator(".message .avatar").textContent()).toBe("P");
+    await expect.poll(() => page.locator(".message .avatar").textContent()).toBe("P");
   });
 
   test("bad pictures are explained, and a turned photo is cropped by keys and fingers", async () => {
@@ -178,7 +178,7 @@ describe("people", () => {
     await page.getByRole("dialog").getByText("gideon is deactivated").waitFor();
     await page.keyboard.type("Seen this?");
     await page.keyboard.press("Enter");
-    expect(await button(page, "Forward").isDisabled()).toBe(true);
+    await expect.poll(() => button(page, "Forward").isDisabled()).toBe(true);
     await owner.call("setAccountActive", { username: "gideon", active: true });
     await button(page, "Forward").click();
     await button(page, "Open").click();
@@ -377,7 +377,7 @@ describe("profiles", () => {
     const card = reader.page.locator(".card");
     await reader.page.locator("button.author", { hasText: "Maya Gurung" }).press("Enter");
     await card.getByText("Head of support").waitFor();
-    expect(await card.locator(".avatar").textContent()).toBe("MG");
+    await expect.poll(() => card.locator(".avatar").textContent()).toBe("MG");
     const clock = new Intl.DateTimeFormat("en-US", {
       timeStyle: "short",
       timeZone: abroad.timezoneId,
@@ -422,7 +422,7 @@ describe("profiles", () => {
       .toEqual(["View profile", "Block", "Remove", "Ban"]);
     await page.getByRole("menuitem", { name: "View profile" }).click();
     await page.locator(".card").getByText("deactivated").waitFor();
-    expect(await page.locator(".card button").allTextContents()).toEqual(["Block"]);
+    await expect.poll(() => page.locator(".card button").allTextContents()).toEqual(["Block"]);
     await page.keyboard.press("Escape");
     await page.getByLabel("Add people by name").fill("leaver");
     await expect.poll(() => page.getByRole("option", { name: "deactivated" }).count()).toBe(2);

@@ -109,14 +109,16 @@ test("a team moves in from Slack", async () => {
   await account.fill("Ann Lee");
   await account.blur();
   await page.getByText('"Ann Lee" is not a username').waitFor();
-  expect(await page.getByRole("button", { name: "Start the import" }).isDisabled()).toBe(true);
+  await expect
+    .poll(() => page.getByRole("button", { name: "Start the import" }).isDisabled())
+    .toBe(true);
   await hasNoViolations(page, "the plan");
   await page.getByText(/Correct the entry of .?Ann Lee \(lee\)/).waitFor();
   await account.fill("ann");
   await account.blur();
   await page.getByText(/gets the private history of .*ann.* and .*Ann Lee/).waitFor();
   const start = page.getByRole("button", { name: "Start the import" });
-  expect(await start.isDisabled()).toBe(true);
+  await expect.poll(() => start.isDisabled()).toBe(true);
   await page.getByRole("switch", { name: /same person/ }).check();
   await expect.poll(() => start.isEnabled()).toBe(true);
   // This slip is a valid name, so only the plan shows it.

@@ -115,10 +115,9 @@ describe("the composer", () => {
         .evaluate((it, name) => getComputedStyle(it).getPropertyValue(name), property);
     expect(await look(".as-strong", "font-weight")).toBe("700");
     expect(await look("[class*=marks]", "font-size")).toBe("0px");
-    expect(await field.locator("[class*=chip]").allTextContents()).toEqual([
-      "@solveig",
-      "#solveig-desk",
-    ]);
+    await expect
+      .poll(() => field.locator("[class*=chip]").allTextContents())
+      .toEqual(["@solveig", "#solveig-desk"]);
     expect(await field.locator(".named-chip").getAttribute("data-name")).toBe("@Solveig Berg");
     await isReadable(page, "the editor");
     await page.keyboard.press("Control+Home");
@@ -157,7 +156,7 @@ describe("the composer", () => {
     await holds("_**kept**_");
     await page.keyboard.press("Control+z");
     await page.reload();
-    expect(await page.locator(".composer textarea").inputValue()).toBe("**kept**");
+    await expect.poll(() => page.locator(".composer textarea").inputValue()).toBe("**kept**");
   });
 
   test("completes people, rooms and emoji, and leaves input methods alone", async () => {
@@ -342,7 +341,7 @@ describe("the composer", () => {
       await field.fill(line);
       await field.press("Enter");
       await page.getByRole("alert").filter({ hasText: problem }).waitFor();
-      expect(await textIn(field)).toBe(line);
+      await expect.poll(() => textIn(field)).toBe(line);
     }
     await press("Enter", "/hlep me");
     expect(await sent()).toEqual([]);
@@ -414,7 +413,7 @@ describe("the composer", () => {
       await field.fill(line);
       await field.press("Enter");
       await page.getByRole("alert").filter({ hasText }).waitFor();
-      expect(await textIn(field)).toBe(line);
+      await expect.poll(() => textIn(field)).toBe(line);
     }
     await field.fill("/dm @quirin, @rosal");
     await page.getByRole("option", { name: "Rosalba" }).click();
@@ -435,7 +434,7 @@ describe("the composer", () => {
     await editor(page).fill("\u200b");
     await editor(page).press("Enter");
     await page.locator(".message-editor").getByRole("alert").waitFor();
-    expect(await textIn(editor(page))).toBe("\u200b");
+    await expect.poll(() => textIn(editor(page))).toBe("\u200b");
     await editor(page).fill("mine");
     await inputMethodKeys(editor(page));
     const { seq = 0, version: expectedVersion = 0 } = (await history())[0] ?? {};
@@ -579,10 +578,9 @@ describe("mentions and drafts", () => {
       .poll(last)
       .toMatchObject({ mentionsRoom: true, body: expect.stringMatching(/:30$/) });
     await expect.poll(marked).toEqual(["@channel"]);
-    expect(await page.locator(".body :is(strong, del)").allTextContents()).toEqual([
-      "standup",
-      "now",
-    ]);
+    await expect
+      .poll(() => page.locator(".body :is(strong, del)").allTextContents())
+      .toEqual(["standup", "now"]);
     expect(await page.locator(".unreached").count()).toBe(0);
 
     await composer(page).pressSequentially("@krah");

@@ -93,7 +93,7 @@ function scrollUp(page: Page, px: number): Promise<number> {
   }, px);
 }
 
-describe("a room of 10,000 messages", () => {
+describe("a long room", () => {
   test("few rows are mounted and rendered, nothing jumps when older ones come in, and the memory is bounded", async () => {
     const { scribe, roomId } = await filledRoom("chronicle", MESSAGES);
     const scholar = await stage.member("scholar");
@@ -141,7 +141,7 @@ describe("a room of 10,000 messages", () => {
     expect((await heapBytes(page)) - baseline).toBeLessThanOrEqual(HEAP_BYTES_MAX);
   });
 
-  test("grown to 100,000, it keeps the place through every flick of the wheel", async () => {
+  test("with 100,000 messages, it keeps the place through every flick of the wheel", async () => {
     await filledRoom("annals", 100_000);
     const reader = await stage.member("skimmer", { room: "annals" });
     await reader.page.getByText("line 100000").hover();

@@ -163,7 +163,7 @@ describe("messages", () => {
     await message.getByRole("textbox").fill("at **one**");
     await editor(page).press("Enter");
     await page.getByText("(edited)").waitFor();
-    expect(await textIn(composer(page))).toBe("a draft");
+    await expect.poll(() => textIn(composer(page))).toBe("a draft");
     const link = `${page.url()}/1`;
     for (const [action, text] of Object.entries({
       "Copy text": "at **one**",
@@ -265,16 +265,16 @@ describe("the list", () => {
     expect(above.last).toBeGreaterThanOrEqual(end.top);
     // Also while there is a button to the latest.
     await composer(page).press("Shift+Tab");
-    expect(await hasFocus(list)).toBe(true);
+    await expect.poll(() => hasFocus(list)).toBe(true);
     await page.keyboard.press("Tab");
-    expect(await hasFocus(composer(page))).toBe(true);
+    await expect.poll(() => hasFocus(composer(page))).toBe(true);
     await page.keyboard.press("PageDown");
     expect(await screenOf(list)).toEqual(end);
 
     for (const key of ["Shift+Tab", "ArrowUp", "ArrowUp", "Tab", "Tab"]) {
       await page.keyboard.press(key);
     }
-    expect(await hasFocus(row(page, "line 69.").locator(".body a"))).toBe(true);
+    await expect.poll(() => hasFocus(row(page, "line 69.").locator(".body a"))).toBe(true);
     await row(page, "line 69.").getByRole("button", { name: "More actions" }).press("Enter");
     expect(await page.getByRole("menu").textContent()).not.toContain("Stored");
     await confirming(page, () => page.getByRole("menuitem", { name: "Delete" }).press("Enter"));
@@ -379,14 +379,14 @@ describe("the list", () => {
     await field.press("Enter");
     await delivered(panel, "we take merino");
     await delivered(room, "we take merino");
-    expect(await also.isChecked()).toBe(false);
+    await expect.poll(() => also.isChecked()).toBe(false);
     // The choice goes with a reply that is scheduled, too.
     await also.check();
     await field.fill("and silk tomorrow");
     await wilbur.page.locator(".thread-panel").getByLabel("Send later").click();
     await wilbur.page.getByRole("button", { name: /^Tomorrow/ }).click();
     await expect.poll(() => wilbur.page.getByText("1 message scheduled").count()).toBe(2);
-    expect(await also.isChecked()).toBe(false);
+    await expect.poll(() => also.isChecked()).toBe(false);
     await isReadable(page, "a thread that is marked unread");
     // The panel is still open, and has read neither.
     await room.getByRole("link", { name: /^3 replies.*2 new/ }).waitFor();
@@ -547,7 +547,7 @@ describe("threads", () => {
     await page.clock.install();
     await page.reload();
     const link = room(page).getByRole("link", { name: "1 reply" });
-    expect(await link.textContent()).toMatch(/1 reply · last \d+:\d\d\s?[AP]M$/);
+    await expect.poll(() => link.textContent()).toMatch(/1 reply · last \d+:\d\d\s?[AP]M$/);
     await expect.poll(() => cachedBodies(page)).toContain("anyone up?");
     // A server would correct the page's clock, so the page reopens from its cache without one.
     await page.routeWebSocket(/./, (socket) => socket.close());

@@ -45,7 +45,7 @@ describe("for later", () => {
     await button(page, "Send later").press("Enter");
     await button(page, /^Tomorrow/).press("Enter");
     await page.getByText(/^1 message scheduled: Tomorrow at 9:00/).waitFor();
-    expect(await textIn(composer(page))).toBe("");
+    await expect.poll(() => textIn(composer(page))).toBe("");
     await hurry(client);
     await message(page, "Good morning 👋").waitFor();
     await page.getByText(/^1 message scheduled/).waitFor({ state: "detached" });
@@ -125,7 +125,7 @@ describe("for later", () => {
     await expect.poll(async () => (await client.call("listLater", {})).items).toEqual([]);
     await field.press("Enter");
     await page.getByRole("alert").getByText("already sent").waitFor();
-    expect(await textIn(field)).toBe("Hello, everybody");
+    await expect.poll(() => textIn(field)).toBe("Hello, everybody");
     const { messages } = await client.call("history", { roomId, consistency: 2 });
     expect(messages).toMatchObject([{ body: "Hello, all" }]);
   });
@@ -218,13 +218,15 @@ describe("for later", () => {
     await expect.poll(() => lines(page)).toEqual(all);
     await page.reload();
     await expect.poll(() => lines(page)).toEqual(all);
-    expect(await page.getByRole("log").textContent()).toMatch(
-      /ludger joined.*Welcome.*other joined.*Hello, all.*renamed/,
-    );
+    await expect
+      .poll(() => page.getByRole("log").textContent())
+      .toMatch(/ludger joined.*Welcome.*other joined.*Hello, all.*renamed/);
     // A line parts one author's messages, but nothing else does.
     for (const body of ["Where were we?", "Ah, yes"]) await boss.send(roomId, body);
     await message(page, "Ah, yes").waitFor();
-    expect(await page.locator(".message.grouped .body").allTextContents()).toEqual(["Ah, yes"]);
+    await expect
+      .poll(() => page.locator(".message.grouped .body").allTextContents())
+      .toEqual(["Ah, yes"]);
     await isReadable(page, "the lines");
   });
 });

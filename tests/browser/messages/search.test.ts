@@ -74,7 +74,7 @@ describe("finding", () => {
     await option(page, "dd noisy").click();
     await page.keyboard.press("Enter");
     await listPanel(page).getByText("1 result").waitFor();
-    expect(await page.getByRole("combobox").inputValue()).toBe('chatter in:"dd noisy" ');
+    await expect.poll(() => page.getByRole("combobox").inputValue()).toBe('chatter in:"dd noisy" ');
     await isReadable(page, "hits");
   });
 
@@ -142,7 +142,7 @@ describe("finding", () => {
     const files = page.getByRole("button", { name: "Files", exact: true });
     for (const text of ["liftoff -friday has:file ", "liftoff -friday "]) {
       await files.click();
-      expect(await field.inputValue()).toBe(text);
+      await expect.poll(() => field.inputValue()).toBe(text);
     }
     await field.fill("“We liftoff” - on Friday! is:thread");
     await page.getByText("1 result").waitFor();
@@ -250,7 +250,7 @@ describe("searching", () => {
     await page.keyboard.type("noa");
     await expect.poll(() => hits.allTextContents()).toEqual([expect.stringContaining("noah")]);
     await page.keyboard.press("Enter");
-    expect(await textIn(field)).toBe("pap from:@noah ");
+    await expect.poll(() => textIn(field)).toBe("pap from:@noah ");
     await page.getByText("50+ results").waitFor();
     await page.getByRole("button", { name: "Show older" }).click();
     await page.getByText("60 results").waitFor();

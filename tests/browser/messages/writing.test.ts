@@ -104,7 +104,7 @@ describe("writing", () => {
     });
     await delivered(page, "four");
     expect(await bodies(page)).toEqual(["one", "two", "three", "four"]);
-    expect(await textIn(composer(page))).toBe("five");
+    await expect.poll(() => textIn(composer(page))).toBe("five");
   });
 
   test("what failed goes back into the field to be edited; without a clipboard its text is copied all the same, or selected", async () => {
@@ -188,7 +188,7 @@ describe("writing", () => {
     await expect.poll(() => textIn(editor(page))).toBe("is blue");
     await editor(page).fill("is green");
     await to("drying rack");
-    expect(await textIn(composer(page))).toBe("");
+    await expect.poll(() => textIn(composer(page))).toBe("");
     await to("kiln");
     await expect.poll(() => textIn(editor(page))).toBe("is green");
     await editor(page).press("Enter");
@@ -292,7 +292,7 @@ describe("unusual input", () => {
     expect(await body.first().innerText()).toBe(AS_TYPED);
     expect((await bodies(page))[1]).toBe("读https://example.org/48，然后「テスト」です");
     expect(await body.locator("a").getAttribute("href")).toBe("https://example.org/48");
-    expect(await body.locator("strong").textContent()).toBe("「テスト」");
+    await expect.poll(() => body.locator("strong").textContent()).toBe("「テスト」");
   });
 
   test("a name of 64 emoji is refused and stays in its field; the longest names fit everywhere", async () => {
@@ -314,7 +314,7 @@ describe("unusual input", () => {
     await field.dispatchEvent("keydown", { ...init, key: "Escape" });
     await field.press("Enter");
     await page.getByRole("alert").getByText("too long").waitFor();
-    expect(await textIn(field)).toBe("🦔".repeat(64));
+    await expect.poll(() => textIn(field)).toBe("🦔".repeat(64));
     await page.keyboard.press("Escape");
     /** Whatever scrolls sideways, and buttons that were pushed off the screen. */
     const overflowing = () =>

@@ -92,9 +92,9 @@ describe("the inbox", () => {
     const acacia = await stage.browserOf(own);
     const { page } = acacia;
     await focused(unread(page, "OK to go?"));
-    expect(await item(page, "OK to go?").textContent()).toMatch(
-      /Delete staging\?2 more messages.*The command is ready.*OK to go\?/,
-    );
+    await expect
+      .poll(() => item(page, "OK to go?").textContent())
+      .toMatch(/Delete staging\?2 more messages.*The command is ready.*OK to go\?/);
     await page.keyboard.press("r");
     await page.locator(".message", { hasText: "I mean production" }).waitFor();
     await focused(composer(page));
@@ -192,7 +192,7 @@ describe("the inbox", () => {
     const { page } = adair;
     const lunch = item(page, "Lunch?");
     await lunch.getByText("Thread in #adders").waitFor();
-    expect(await lunch.textContent()).toMatch(/2 new.*Lunch\?.*Pizza.*Soup/s);
+    await expect.poll(() => lunch.textContent()).toMatch(/2 new.*Lunch\?.*Pizza.*Soup/s);
     await unread(page, "@Kay **Adair** see this").getByText("Started before you joined").waitFor();
     const orphan = item(page, "What was that?");
     await orphan.getByText("The first message was deleted").waitFor();
@@ -305,7 +305,7 @@ describe("the inbox", () => {
     await draft.waitFor({ state: "detached" });
     await page.getByRole("button", { name: "Undo" }).click();
     await draft.getByRole("link", { name: "To #agora" }).click();
-    expect(await textIn(composer(page))).toBe("Half a thought");
+    await expect.poll(() => textIn(composer(page))).toBe("Half a thought");
   });
 });
 
@@ -321,10 +321,12 @@ describe("while away", () => {
     const { page } = person;
     const items = page.locator(".item[data-unread=true]");
     await items.getByText("99+ new").waitFor();
-    expect(await items.allTextContents()).toEqual([
-      expect.stringContaining("Mention in #klaxon"),
-      expect.stringContaining("Ignore the alerts"),
-    ]);
+    await expect
+      .poll(() => items.allTextContents())
+      .toEqual([
+        expect.stringContaining("Mention in #klaxon"),
+        expect.stringContaining("Ignore the alerts"),
+      ]);
     await items
       .first()
       .getByRole("button", { name: /^Mark.* as read/ })

@@ -64,9 +64,9 @@ describe("notifications", () => {
       await delivered(page, text);
     };
     await openAccount(page, "Notifications");
-    expect(await page.getByLabel("Notify me about").textContent()).toBe(
-      "Direct messages, mentions and replies",
-    );
+    await expect
+      .poll(() => page.getByLabel("Notify me about").textContent())
+      .toBe("Direct messages, mentions and replies");
     await page.keyboard.press("Escape");
     expect(await offer.count()).toBe(0);
     await write("first");
@@ -82,7 +82,7 @@ describe("notifications", () => {
     await page.getByRole("button", { name: "Turn on notifications" }).click();
     await offer.waitFor({ state: "detached" });
     await openAccount(page, "Notifications");
-    expect(await page.getByLabel("Show notifications").isChecked()).toBe(true);
+    await expect.poll(() => page.getByLabel("Show notifications").isChecked()).toBe(true);
     expect(await page.getByText("needs permission").count()).toBe(0);
   });
 
@@ -283,7 +283,7 @@ describe("being told", () => {
     await page.getByText("“x” is too short").waitFor();
     await page.keyboard.press("Escape");
     await openAccount(page, "Notifications");
-    expect(await keywords.inputValue()).toBe("outage, x");
+    await expect.poll(() => keywords.inputValue()).toBe("outage, x");
     await keywords.fill("outage, 障害, OUTAGE");
     await keywords.press("Enter");
     await expect.poll(() => keywords.inputValue()).toBe("outage, 障害");

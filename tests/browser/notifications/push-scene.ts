@@ -2,16 +2,14 @@
 //
 // The browser's subscription is replaced by one at the test's own push service, and DevTools hands
 // the worker what that service received.
-import type { Page } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 import { onTestFinished } from "vitest";
 import { ALLOW_LOOPBACK, pushCluster, TestPushService } from "../../harness/push-service.ts";
 import { until } from "../../harness/until.ts";
 import type { Person } from "../chromium.ts";
-import { Stage, wholeChromiumForFile } from "../stage.ts";
+import { Stage, type StageOptions } from "../stage.ts";
 import { say } from "../steps/composer.ts";
 import { fullyLoaded, openSignOut } from "../steps/shell.ts";
-
-const wholeChromium = wholeChromiumForFile();
 
 /** Runs in the page. */
 function replacePushManager(service: { origin: string; p256dh: number[]; auth: number[] }): void {
@@ -66,9 +64,16 @@ async function workerOf({ context, page }: Person, origin: string) {
   return { worker, deliver, each, shown: () => each('one.title + ": " + one.body') };
 }
 
+export interface SceneOptions extends StageOptions {
+  /** Whether Zoe accepts the offer of notifications. */
+  readonly accepts?: boolean;
+}
+
 /** Zoe has written in #porch, and by default accepted the offer that followed. */
-export async function scene(settings = ALLOW_LOOPBACK, accepts = true, nodes = 1) {
-  const browser = await wholeChromium();
+export async function pushScene(
+  browser: Browser,
+  { settings = ALLOW_LOOPBACK, accepts = true, nodes = 1 }: SceneOptions = {},
+) {
   const service = await TestPushService.start(onTestFinished);
   const stage = new Stage();
   stage.open(await pushCluster(nodes, settings, onTestFinished));

@@ -1,16 +1,21 @@
 // Push to a closed page. A browser that uses two servers is still notified only once.
+
 import { describe, expect, test } from "vitest";
-import { ALLOW_LOOPBACK } from "../../harness/push-service.ts";
 import { until } from "../../harness/until.ts";
 import { hasNoViolations, isReadable } from "../chromium.ts";
+import { wholeChromiumForFile } from "../stage.ts";
 import { chooseOption, fullyLoaded, openAccount } from "../steps/shell.ts";
-import { hide, pushCookies, scene, signOut } from "./push-scene.ts";
+import { hide, pushCookies, pushScene, type SceneOptions, signOut } from "./push-scene.ts";
+
+const wholeChromium = wholeChromiumForFile();
+const scene = async (options?: SceneOptions) => await pushScene(await wholeChromium(), options);
 
 const SWITCH = "Notify me when Parley is closed";
 
 describe("push", () => {
-  test("a mention notifies once with the page closed, and leads to the message", async () => {
-    const { page, service, roomId, saved, write, deliver, shown, each, worker } = await scene();
+  test("a mention and a reminder notify once with the page closed, and lead to their place", async () => {
+    const { page, home, remindNow, service, roomId, saved, write, deliver, shown, each, worker } =
+      await scene();
     await expect.poll(saved).toBeDefined();
     const serverKey = await page.evaluate(() => localStorage.serverKey);
     await page.goto("about:blank");
@@ -31,6 +36,15 @@ describe("push", () => {
     await expect.poll(shown).toEqual([]);
     await deliver(push);
     await expect.poll(shown).toEqual([]);
+
+    await remindNow("Water the **fern**");
+    await deliver(await service.arrival("Water the **fern**"));
+    await expect
+      .poll(() => each("[one.title, one.body, one.silent, one.data.path]"))
+      .toEqual([["Reminder", "Water the fern", false, "/later"]]);
+    await page.goto(`${home}/later`);
+    await page.getByRole("region", { name: "Due" }).getByText("Water the").waitFor();
+    expect(service.received).toHaveLength(2);
   });
 
   test("a push neither repeats a toast, nor shows nothing while Chromium counts", async () => {
@@ -53,8 +67,8 @@ describe("push", () => {
     await expect.poll(() => each("one.silent")).toEqual([]);
   });
 
-  test("in Safari, a tab leaves it to a push that works, and tells if none does", async () => {
-    const { page, service, saved, isFailing, write, deliver, each, worker } = await scene();
+  test("in Safari, a tab leaves it to a push that works, and notifies if it is refused; the next visit reports that", async () => {
+    const { page, home, service, saved, isFailing, write, deliver, each, worker } = await scene();
     await expect.poll(saved).toBeDefined();
     const asSafari = `{
         Object.defineProperty(navigator, "userAgent", { value: "AppleWebKit/605.1.15 Safari/605.1.15" });
@@ -69,18 +83,19 @@ describe("push", () => {
     expect(await page.locator(".toasts .toast").count()).toBe(0);
     await expect.poll(() => each("[one.body, one.silent]")).toEqual([["@zoe in front", false]]);
     const byTab = await hide(page);
-    service.answers.push(403);
+    service.answers.push(403, 403);
     await write("@zoe behind");
     await until(isFailing, "the failure to be recorded");
     await write("@zoe by the tab");
     await expect.poll(byTab).toEqual(["@zoe by the tab"]);
+
+    await page.goto(home);
+    await openAccount(page, "Notifications");
+    await page.getByRole("dialog").getByText("notification couldn't be delivered").waitFor();
   });
 
   test("settings reach the servers, hidden text stays there, and signing out clears everything", async () => {
-    const { page, home, service, saved, write, deliver, shown } = await scene(
-      ALLOW_LOOPBACK,
-      false,
-    );
+    const { page, home, service, saved, write, deliver, shown } = await scene({ accepts: false });
     await openAccount(page, "Notifications");
     await page.getByLabel(SWITCH).check();
     await page.locator(".banner.offer").waitFor({ state: "detached" });
@@ -142,7 +157,7 @@ describe("push", () => {
   });
 
   test("a private address, and a browser that can't subscribe, get a clear message", async () => {
-    const { page, service } = await scene("");
+    const { page, service } = await scene({ settings: "" });
     await page.getByText("push address is private or invalid").waitFor();
     await hasNoViolations(page);
     await page.getByRole("button", { name: "Dismiss" }).click();
@@ -204,47 +219,17 @@ describe("push", () => {
   });
 
   test("a browser with an address that can't exist is told so", async () => {
-    const { page, saved } = await scene(ALLOW_LOOPBACK, false);
+    const { page, saved } = await scene({ accepts: false });
     await page.evaluate(() => localStorage.setItem("pushOrigin", "https://removed.invalid"));
     await page.getByRole("button", { name: "Turn on notifications" }).click();
     await page.getByText("Your browser couldn't turn on push").waitFor();
     expect(await saved()).toBeUndefined();
   });
-
-  test("a push that the service refuses is reported at the next visit", async () => {
-    const { page, home, service, saved, isFailing, write } = await scene();
-    await expect.poll(saved).toBeDefined();
-    await page.goto("about:blank");
-    service.answers.push(403);
-    await write("@zoe refused");
-    await until(isFailing, "the failure to be recorded");
-    await page.goto(home);
-    await openAccount(page, "Notifications");
-    await page.getByRole("dialog").getByText("notification couldn't be delivered").waitFor();
-  });
-
-  test("a reminder is pushed to a closed page, and leads to the list that has it", async () => {
-    const { page, home, service, remindNow, deliver, each, ...device } = await scene();
-    await expect.poll(device.saved).toBeDefined();
-    await page.goto("about:blank");
-    await remindNow("Water the **fern**");
-    await deliver(await service.arrival("Water the **fern**"));
-    await expect
-      .poll(() => each("[one.title, one.body, one.silent, one.data.path]"))
-      .toEqual([["Reminder", "Water the fern", false, "/later"]]);
-    await page.goto(`${home}/later`);
-    await page.getByRole("region", { name: "Due" }).getByText("Water the").waitFor();
-    expect(service.received).toHaveLength(1);
-  });
 });
 
 describe("two addresses", () => {
   test("a browser that opts in at both gets one push, and another device its own", async () => {
-    const { page, home, service, saved, write, openAt, newDevice } = await scene(
-      ALLOW_LOOPBACK,
-      true,
-      2,
-    );
+    const { page, home, service, saved, write, openAt, newDevice } = await scene({ nodes: 2 });
     const reaches = async (text: string, ...devices: (typeof saved)[]) => {
       await write(text);
       await write(`${text} again`);
@@ -272,11 +257,7 @@ describe("two addresses", () => {
   });
 
   test("a tab leaves to the other address only what that will be pushed", async () => {
-    const { page, service, saved, write, deliver, shown, openAt } = await scene(
-      ALLOW_LOOPBACK,
-      true,
-      2,
-    );
+    const { page, service, saved, write, deliver, shown, openAt } = await scene({ nodes: 2 });
     await expect.poll(saved).toBeDefined();
     const { tab } = await openAt(2, page.context(), { "parley:notify": "all" });
     await page.goto("about:blank");
@@ -294,7 +275,7 @@ describe("two addresses", () => {
   });
 
   test("signing out keeps the cookie of the other address's subscription", async () => {
-    const { page, saved, openAt } = await scene(ALLOW_LOOPBACK, true, 2);
+    const { page, saved, openAt } = await scene({ nodes: 2 });
     await expect.poll(saved).toBeDefined();
     const second = await openAt(2, page.context(), { "parley:push": "on" });
     await expect.poll(second.saved).toBeDefined();
@@ -306,7 +287,7 @@ describe("two addresses", () => {
   });
 
   test("without push, one of two tabs notifies", async () => {
-    const { page, write, openAt } = await scene(ALLOW_LOOPBACK, false, 2);
+    const { page, write, openAt } = await scene({ accepts: false, nodes: 2 });
     const tabs = [await hide(page), await hide((await openAt(2)).tab)];
     const shown = async () => (await Promise.all(tabs.map((one) => one()))).flat().sort();
     const texts = ["@zoe 1", "@zoe 2", "@zoe 3"];

@@ -149,12 +149,14 @@ describe("a room's panel", () => {
     const topic = page.getByRole("textbox", { name: "Topic" });
     await topic.fill("Half a thou");
     await openTab(page, "Invite links");
-    expect(await page.getByRole("textbox", { name: "Invite link" }).inputValue()).toBe(link);
+    await expect
+      .poll(() => page.getByRole("textbox", { name: "Invite link" }).inputValue())
+      .toBe(link);
     await page.getByRole("link", { name: "annexe" }).click();
     await page.getByRole("heading", { name: "annexe" }).waitFor();
     await page.getByRole("link", { name: "guildhall" }).click();
     await openRoomSettings(page);
-    expect(await topic.inputValue()).toBe("Half a thou");
+    await expect.poll(() => topic.inputValue()).toBe("Half a thou");
     await page.getByText("Not saved yet.").waitFor();
     await hasNoViolations(page);
     await page.getByRole("button", { name: "Discard" }).click();
@@ -171,7 +173,7 @@ describe("a room's panel", () => {
     const { page } = await stage.browserOf(own, { device: TOUCH_PHONE, room: "incidents" });
     await page.locator(".topic").tap({ force: true });
     const whole = page.getByRole("dialog", { name: "About this room" });
-    expect(await whole.textContent()).toBe(topic);
+    await expect.poll(() => whole.textContent()).toBe(topic);
     expect(await whole.evaluate((it) => it.scrollWidth <= it.clientWidth)).toBe(true);
     expect(await whole.getByRole("link").getAttribute("href")).toBe(RUNBOOK);
     await isReadable(page, "a topic");

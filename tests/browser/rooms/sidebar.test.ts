@@ -73,7 +73,7 @@ describe("the sidebar", () => {
     await button(page, "Dismiss").click();
     await expect.poll(() => unreadOnServer(own)).toBe(1);
     await hasUnread(page, 1);
-    expect(await page.title()).toBe("Direct messages · Parley");
+    await expect.poll(() => page.title()).toBe("Direct messages · Parley");
   });
 
   test("rows stay under the pointer; folding, hiding and closing follow the account", async () => {
@@ -245,7 +245,7 @@ describe("the sidebar", () => {
     await tab("Direct").tap();
     await isIn(page, "Direct messages");
     await isReadable(page, "Direct");
-    expect(await tab("Direct").textContent()).toContain("1 unread");
+    await expect.poll(() => tab("Direct").textContent()).toContain("1 unread");
     await page.getByRole("link", { name: /^pimmpal.*Lunch\?/ }).tap();
     await isIn(page, "pimmpal");
     await page.locator(".room-page .back").tap();

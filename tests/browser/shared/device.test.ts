@@ -270,7 +270,7 @@ describe("older browsers", () => {
     await page.reload();
     await composer(page).waitFor();
     await page.getByText("👩🏽‍💻", { exact: true }).first().waitFor();
-    expect(await page.locator(".message .avatar").first().textContent()).toBe("O");
+    await expect.poll(() => page.locator(".message .avatar").first().textContent()).toBe("O");
     expect(await page.getByText(TOO_OLD).isVisible()).toBe(false);
   });
 

@@ -56,7 +56,7 @@ describe("every day", () => {
       field.dispatchEvent(new KeyboardEvent("keydown", init));
     });
     await composer(page).press("Shift+Enter");
-    expect(await textIn(composer(page))).toBe("にほん\n");
+    await expect.poll(() => textIn(composer(page))).toBe("にほん\n");
     await page.reload();
     await composer(page).waitFor();
     await expect.poll(() => textIn(composer(page))).toBe("にほん\n");
@@ -244,11 +244,11 @@ describe("habits", () => {
     await composer(page).fill("- some **bold** words and `code` here\n".repeat(150));
     await composer(page).press("Control+a");
     await composer(page).press("Delete");
-    expect(await textIn(composer(page))).toBe("");
+    await expect.poll(() => textIn(composer(page))).toBe("");
 
     await last.locator(".body").click();
     await page.keyboard.type("test");
-    expect(await textIn(composer(page))).toBe("test");
+    await expect.poll(() => textIn(composer(page))).toBe("test");
     const onLast = async (key: string) => {
       await page.getByRole("log").first().focus();
       await page.keyboard.press("ArrowUp");

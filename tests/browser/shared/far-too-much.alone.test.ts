@@ -68,9 +68,11 @@ describe("far too much", () => {
     await fillClipboard("many words ".repeat(2_000));
     await composer(page).press("Control+v");
     await page.getByText("22,000 of 16,384 bytes").waitFor();
-    expect(await page.getByRole("button", { name: "Send", exact: true }).isDisabled()).toBe(true);
+    await expect
+      .poll(() => page.getByRole("button", { name: "Send", exact: true }).isDisabled())
+      .toBe(true);
     await composer(page).press("Enter");
-    expect(await textIn(composer(page))).toBe("many words ".repeat(2_000));
+    await expect.poll(() => textIn(composer(page))).toBe("many words ".repeat(2_000));
     await page.reload();
     await page.getByText("22,000 of 16,384 bytes").waitFor();
     await expect.poll(() => textIn(composer(page))).toBe("many words ".repeat(2_000));
@@ -86,7 +88,7 @@ describe("far too much", () => {
     await composer(page).fill("🎉".repeat(10_000));
     await composer(page).press("Enter");
     await page.getByText(/40,000 of 16,384 bytes/).waitFor();
-    expect(await textIn(composer(page))).toBe("🎉".repeat(10_000));
+    await expect.poll(() => textIn(composer(page))).toBe("🎉".repeat(10_000));
     const longest = await watchTasks(page);
     const most = "🎉".repeat(4_096);
     await say(page, most);

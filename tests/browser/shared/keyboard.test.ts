@@ -268,7 +268,7 @@ describe("dialogs", () => {
     await page.keyboard.press("Escape");
     await session.send("Input.insertText", { text: "仮名" });
     await page.getByRole("button", { name: "Browse rooms and people" }).press("Enter");
-    expect(await page.getByPlaceholder("Search by name").inputValue()).toBe("仮名");
+    await expect.poll(() => page.getByPlaceholder("Search by name").inputValue()).toBe("仮名");
     await page.keyboard.press("Escape");
     await page.locator(".composer [data-field]:focus").waitFor();
   });

@@ -183,7 +183,7 @@ describe("languages", () => {
     await page.getByRole("dialog").getByText(sayerOf("ja")("profile.language")).waitFor();
     await isClean(page, "ja", "the open dialog, and the room behind it");
     await page.keyboard.press("Escape");
-    expect(await textIn(composer(page))).toBe("1234");
+    await expect.poll(() => textIn(composer(page))).toBe("1234");
 
     const stored = () =>
       page.evaluate(async () => {
@@ -198,7 +198,9 @@ describe("languages", () => {
     await expect.poll(stored).toEqual(["ja-emoji", "ja-texts", "ja-times"]);
     await composer(page).fill("/remind 明日9時 会議");
     await composer(page).press("Enter");
-    expect(await page.locator(".when [type=datetime-local]").inputValue()).toMatch(/T09:00$/);
+    await expect
+      .poll(() => page.locator(".when [type=datetime-local]").inputValue())
+      .toMatch(/T09:00$/);
     await page.getByRole("dialog").getByRole("button", { name: /9:00/ }).click();
     await expect.poll(async () => (await owner.call("listLater")).items[0]?.text).toBe("会議");
     await composer(page).pressSequentially(":ろけっと");

@@ -82,7 +82,7 @@ describe("the shell", () => {
     await page.getByRole("option", { name: "Hugo Köhler" }).waitFor();
     await compose(field);
     await hasNoViolations(page);
-    expect(await textIn(field)).toBe("dornb");
+    await expect.poll(() => textIn(field)).toBe("dornb");
     await field.press("Enter");
     await page.getByText("Hugo Köhler-Dörnberg was added.").waitFor();
     await hugo.send(await stage.enter(hugo, "atelier"), "وصلت الحوامل 😂");
@@ -190,7 +190,7 @@ describe("the shell", () => {
       .getByRole("link", { name: /^Pilar Ruiz.*Bring the keys/ })
       .locator(".face")
       .waitFor();
-    expect(await row.locator(".badge").allTextContents()).toEqual(["@1 mention"]);
+    await expect.poll(() => row.locator(".badge").allTextContents()).toEqual(["@1 mention"]);
     expect((await boxOf(row)).height).toBeGreaterThanOrEqual(56);
     await isReadable(page, "the list");
     await pia.call("delete", { roomId, seqs: [2] });
@@ -379,7 +379,7 @@ describe("help", () => {
     await expect.poll(() => linkIn(admin.page)).toBe("/help/administering/audit-log");
     const hedy = await stage.arrive("hedy");
     await signIn(hedy.page, "hedy");
-    expect(await linkIn(hedy.page)).toBe("/help/administering/users#deactivate");
+    await expect.poll(() => linkIn(hedy.page)).toBe("/help/administering/users#deactivate");
     await hasNoViolations(hedy.page, "the refusal");
   });
 });
