@@ -1,4 +1,5 @@
 // On dead, flapping or corrupt connections nothing is lost or duplicated, and the page says why.
+
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
 import { DirectNode } from "../../harness/direct-node.ts";
@@ -8,7 +9,7 @@ import { hasNoViolations, isReadable, type Person, PHONE, VIEWPORT } from "../ch
 import { inTurns } from "../sdk-person.ts";
 import { stageForFile } from "../stage.ts";
 import { composer, say, textIn } from "../steps/composer.ts";
-import { bodies, cachedBodies, delivered } from "../steps/messages.ts";
+import { bodies, cachedBodies, delivered, outboxBodies } from "../steps/messages.ts";
 import {
   connected,
   openCluster,
@@ -159,6 +160,7 @@ describe(`hard times, PARLEY_SEED=${SEED}`, () => {
       network.lineOf(await servingNode(page)).trouble = trouble;
       await write(`past one that is ${trouble}.`);
       await delivered(page, `past one that is ${trouble}.`);
+      await expect.poll(() => outboxBodies(page)).toEqual([]);
       const spoilt = network.lines.map((one) => one.spoilt);
       network.trouble = trouble;
       await write(`kept from all that are ${trouble}.`);
@@ -181,6 +183,7 @@ describe(`hard times, PARLEY_SEED=${SEED}`, () => {
     const { page } = hope;
     await say(page, "from before");
     await until(async () => (await cachedBodies(page)).includes("from before"), "its caching");
+    await expect.poll(() => outboxBodies(page)).toEqual([]);
     await page.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
     network.trouble = "html";
     await page.reload();

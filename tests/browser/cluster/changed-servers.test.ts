@@ -1,4 +1,5 @@
 // The servers change under an open page: a node joins, or another cluster takes the addresses.
+
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -9,7 +10,7 @@ import { JoiningServer } from "../../harness/server-process.ts";
 import { until } from "../../harness/until.ts";
 import { stageForTest } from "../stage.ts";
 import { composer, say, textIn } from "../steps/composer.ts";
-import { delivered } from "../steps/messages.ts";
+import { delivered, outboxBodies } from "../steps/messages.ts";
 import { openFirstRoom, servingNode } from "../steps/shell.ts";
 import { BadNetwork } from "./bad-network.ts";
 
@@ -57,6 +58,7 @@ describe("changed servers", () => {
     const ann = await stage.member("ann", { room: "old room", hasWorker: true });
     await say(ann.page, "of the old cluster");
     await delivered(ann.page, "of the old cluster");
+    await expect.poll(() => outboxBodies(ann.page)).toEqual([]);
     await ann.page.evaluate(() => navigator.serviceWorker.ready.then(() => {}));
     await stage.cluster.stop();
     await say(ann.page, "never sent");

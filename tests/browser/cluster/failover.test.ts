@@ -10,7 +10,7 @@ import { hasNoViolations } from "../chromium.ts";
 import { OWNER } from "../sdk-person.ts";
 import { stageForFile } from "../stage.ts";
 import { composer, editor, say, textIn } from "../steps/composer.ts";
-import { bodies, cachedBodies, delivered, storedOn } from "../steps/messages.ts";
+import { bodies, cachedBodies, delivered, outboxBodies, storedOn } from "../steps/messages.ts";
 import { connected, openCluster, servingNode } from "../steps/shell.ts";
 import { fromRowMenu, fromSidebarMenu } from "../steps/sidebar.ts";
 import { chooseLarge, saved, sendFiles } from "../with-files.ts";
@@ -112,6 +112,7 @@ describe("the web app", () => {
     await composer(two).waitFor();
     await say(one, "zero");
     await delivered(one, "zero");
+    await expect.poll(() => outboxBodies(one)).toEqual([]);
     await sameStateEverywhere(stage.cluster);
     stage.cluster.kill(2);
     stage.cluster.kill(3);

@@ -8,7 +8,7 @@ import { hasNoViolations } from "../chromium.ts";
 import { createRooms } from "../sdk-person.ts";
 import { stageForFile } from "../stage.ts";
 import { composer, editor, say, textIn } from "../steps/composer.ts";
-import { actOn, delivered } from "../steps/messages.ts";
+import { actOn, delivered, outboxBodies } from "../steps/messages.ts";
 import { openDirectory } from "../steps/search.ts";
 import {
   actOnMember,
@@ -241,6 +241,7 @@ describe("signing out", () => {
     const { page } = lasse;
     await say(page, "said");
     await delivered(page, "said");
+    await expect.poll(() => outboxBodies(page)).toEqual([]);
     // A draft that fits a message soon reaches the account, and is then no loss.
     const draft = "half a thought".padEnd(LIMITS.bodyBytesMax / 2, "…");
     await composer(page).fill(draft);
@@ -260,6 +261,7 @@ describe("signing out", () => {
     const { page } = odile;
     await say(page, "tpyo");
     await delivered(page, "tpyo");
+    await expect.poll(() => outboxBodies(page)).toEqual([]);
     await choose(page, { name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from("plan") });
     await expect.poll(() => kept(page)).toContain("plan.txt");
     await actOn(page.locator(".message", { hasText: "tpyo" }), "Edit");

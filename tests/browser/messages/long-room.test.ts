@@ -13,8 +13,8 @@ const ANCHOR_PX_MAX = 1;
 const HEAP_BYTES_MAX = 60 * 1024 * 1024;
 
 /** A new room with the messages "line 1" to "line `count`". */
-async function filledRoom(name: string, count: number) {
-  const scribe = await stage.client(`${name}-scribe`);
+async function filledRoom(name: string, author: string, count: number) {
+  const scribe = await stage.client(author);
   const roomId = await stage.enter(scribe, name);
   // Mixed heights make the list's estimates wrong.
   const texts = Array.from({ length: count }, (_, at) =>
@@ -95,7 +95,7 @@ function scrollUp(page: Page, px: number): Promise<number> {
 
 describe("a long room", () => {
   test("few rows are mounted and rendered, nothing jumps when older ones come in, and the memory is bounded", async () => {
-    const { scribe, roomId } = await filledRoom("chronicle", MESSAGES);
+    const { scribe, roomId } = await filledRoom("chronicle", "scribe", MESSAGES);
     const scholar = await stage.member("scholar");
     const { page } = scholar;
     await scholar.joinRoom("chronicle");
@@ -142,7 +142,7 @@ describe("a long room", () => {
   });
 
   test("with 100,000 messages, it keeps the place through every flick of the wheel", async () => {
-    await filledRoom("annals", 100_000);
+    await filledRoom("annals", "clerk", 100_000);
     const reader = await stage.member("skimmer", { room: "annals" });
     await reader.page.getByText("line 100000").hover();
     let top = await flick(reader.page);

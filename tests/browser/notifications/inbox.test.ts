@@ -109,7 +109,7 @@ describe("the inbox", () => {
   });
 
   test("it is live, is emptied by keyboard with an undo, and agrees with other devices", async () => {
-    const { own, other, roomId } = await pair("acton", "acuna", "acres");
+    const { own, other, roomId, talkId } = await pair("acton", "acuna", "acres");
     await own.send(roomId, "Who has the key?");
     await own.call("setNotifications", { keywords: ["outage"] });
     const acton = await stage.browserOf(own, { path: "/activity" });
@@ -145,6 +145,11 @@ describe("the inbox", () => {
     await page.keyboard.press("z");
     await unread(page, "again").waitFor();
     await expect.poll(unreadItems).toHaveLength(3);
+    // A list from before the undo may be on its way. The list with this item is newer.
+    await other.send(talkId, "Wrong window");
+    await unread(page, "Wrong window").waitFor();
+    await other.call("delete", { roomId: talkId, seqs: [1] });
+    await item(page, "Wrong window").waitFor({ state: "detached" });
     await item(page, "again").focus();
     for (const next of ["An outage", "I have it"]) {
       await page.keyboard.press("e");

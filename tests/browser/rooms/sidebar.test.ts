@@ -106,6 +106,8 @@ describe("the sidebar", () => {
     await roomRow(page, "f-cat").getByText("1 mention").waitFor();
     await isReadable(second.page, "a folded section");
     await button(second.page, "Rooms unread").click();
+    // Unfolding moves the rows on this device too.
+    await roomRow(page, "f-bee").waitFor();
     await roomRow(page, "f-cat").click({ button: "right" });
     await item(page, "Mark as read").click();
     await hasFocus(page, ".room", "f-cat");

@@ -85,18 +85,29 @@ export function bodies(page: Page): Promise<readonly string[]> {
 
 /** The texts in the browser's cache, which is written after the screen. */
 export function cachedBodies(page: Page): Promise<readonly string[]> {
-  return page.evaluate(async () => {
+  return storedBodies(page, "parley-cache");
+}
+
+/** A message stays in the outbox until its answer arrives, which may be after it is shown. */
+export function outboxBodies(page: Page): Promise<readonly string[]> {
+  return storedBodies(page, "parley-outbox");
+}
+
+function storedBodies(page: Page, store: string): Promise<readonly string[]> {
+  return page.evaluate(async (name) => {
     const result = <T>(request: IDBRequest<T>) =>
       new Promise<T>((resolve, reject) => {
         request.onsuccess = () => resolve(request.result);
         request.onerror = () => reject(request.error);
       });
     const { clusterId, accountId } = JSON.parse(localStorage.getItem("parley:sign-in") ?? "{}");
-    const cache = await result(indexedDB.open(`parley-cache:${clusterId}:${accountId}`));
-    const messages = await result(cache.transaction("messages").objectStore("messages").getAll());
-    cache.close();
+    const database = await result(indexedDB.open(`${name}:${clusterId}:${accountId}`));
+    const messages = await result(
+      database.transaction("messages").objectStore("messages").getAll(),
+    );
+    database.close();
     return messages.map(({ body }) => body);
-  });
+  }, store);
 }
 
 /** Puts a permanently failed message into the open room's outbox, and reloads. */
