@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { defineConfig, type ViteUserConfig } from "vitest/config";
+import { LongestFirst } from "./tests/harness/file-order.ts";
 import { type Project, projectFor, TEST_FILES } from "./tests/harness/projects.ts";
 import { QuietReporter } from "./tests/harness/quiet-reporter.ts";
 
@@ -23,7 +24,6 @@ const WITH_BROWSER: Options = {
   globalSetup: "tests/browser/global-setup.ts",
   testTimeout: 300_000,
   expect: { poll: { timeout: 60_000 } },
-  maxConcurrency: 3,
   isolate: true,
 };
 
@@ -77,7 +77,6 @@ export default defineConfig(({ mode }) => {
       projects,
       reporters: [new QuietReporter()],
       tags: [
-        { name: "slow" },
         {
           name: "extra",
           description: "Needs containers, Kubernetes, conda-forge or a second browser.",
@@ -91,7 +90,7 @@ export default defineConfig(({ mode }) => {
       hookTimeout: 120_000,
       expect: { poll: { timeout: 20_000 } },
       // No test may count on another. The order is the same in every run.
-      sequence: { shuffle: { tests: true }, seed: 1 },
+      sequence: { sequencer: LongestFirst, shuffle: { tests: true }, seed: 1 },
     },
   };
 });

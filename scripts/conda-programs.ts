@@ -1,4 +1,4 @@
-// The programs of the slow tests that Debian lacks. They come from conda-forge.
+// The programs of the extra tests that Debian lacks. They come from conda-forge.
 // Run as a script, this installs them.
 import { spawnSync } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
@@ -54,6 +54,8 @@ export const MAILPIT = new Environment("mailpit", ["mailpit"], ["mailpit"]);
 
 export const MINIO = new Environment("minio", ["minio-server"], ["minio"]);
 
+export const ACTIONLINT = new Environment("actionlint", ["actionlint"], ["actionlint"]);
+
 if (import.meta.main) {
-  for (const one of [KUBERNETES, SLACK_CLIENTS, MAILPIT, MINIO]) one.install();
+  for (const one of [KUBERNETES, SLACK_CLIENTS, MAILPIT, MINIO, ACTIONLINT]) one.install();
 }

@@ -1,11 +1,11 @@
 // Installs the system programs that tests need, as root on Debian. Elsewhere those tests skip and
-// say so. --ci adds those of the slow tests, and fails if one is missing. --all adds all others.
+// say so. --ci adds those of CI's stages, and fails if one is missing. --all adds all others.
 import { spawnSync } from "node:child_process";
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 
 const namedAlike = (name) => ({ name, package: name });
 const FOR_QUICK_TESTS = [namedAlike("chromium-headless-shell")];
-const FOR_SLOW_TESTS = [
+const FOR_CI = [
   ...["chromium", "strace", "curl", "unzip", "faketime", "age"].map(namedAlike),
   ...["caddy", "prometheus", "prometheus-alertmanager", "memcached"].map(namedAlike),
   ...["apprise", "glewlwyd", "oathtool", "zsh", "fish"].map(namedAlike),
@@ -26,7 +26,7 @@ const FOR_EXTRA_TESTS = [
 const [isCi, isAll] = ["--ci", "--all"].map((flag) => process.argv.includes(flag));
 const PROGRAMS = [
   ...FOR_QUICK_TESTS,
-  ...(isCi || isAll ? FOR_SLOW_TESTS : []),
+  ...(isCi || isAll ? FOR_CI : []),
   ...(isAll ? FOR_EXTRA_TESTS : []),
 ];
 /** Tests start their own. Debian's must not start, now or at the next boot. */

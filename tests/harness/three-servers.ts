@@ -27,6 +27,7 @@ export class ThreeServers {
   readonly servers = { 1: new ServerProcess(), 2: new ServerProcess(), 3: new ServerProcess() };
   readonly #ports: PortClaim;
   #isMounted = false;
+  #isNew = true;
 
   private constructor(ports: PortClaim) {
     this.#ports = ports;
@@ -75,6 +76,8 @@ export class ThreeServers {
   async startReady(ids: readonly Id[] = IDS): Promise<void> {
     await Promise.all(ids.map((id) => this.start(id)));
     for (const id of ids) await until(() => this.isReady(id), `node ${id} to be ready`);
+    if (!this.#isNew) return;
+    this.#isNew = false;
     await untilNewestStateVersion(ids.map((id) => this.grpc(id)));
   }
 

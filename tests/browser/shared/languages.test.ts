@@ -253,3 +253,22 @@ describe("languages", () => {
     await signIn(page, "de");
   });
 });
+
+test("a server's error is translated by its id", async () => {
+  const german = sayerOf("de");
+  const stage = await stageForTest();
+  const owner = await stage.client("olga");
+  await owner.call("setProfileDetails", { language: "de" });
+  const { page } = await stage.browserOf(owner);
+  // Without the released wordings, only the id can lead to the translation.
+  const body = "export const recogniseSentence = () => undefined;";
+  await page.route("**/assets/sentences-*", (route) =>
+    route.fulfill({ contentType: "text/javascript", body }),
+  );
+  const replaced = page.waitForResponse(/assets\/sentences-/);
+  await page.goto(`${stage.originOf(1)}/device`);
+  await replaced;
+  await page.getByLabel(german("device.code")).fill("BCDF-BCDF-BCDF");
+  await page.getByRole("button", { name: german("device.confirm") }).click();
+  await page.getByText(german("server.deviceTypo")).waitFor();
+});

@@ -1,4 +1,5 @@
 // Each rule of deploy/alerts.yml, with a real Prometheus and a cluster that really breaks.
+
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -11,6 +12,7 @@ import { Ann } from "../../harness/ann.ts";
 import { freePort } from "../../harness/ports.ts";
 import { deployed, Prometheus } from "../../harness/prometheus.ts";
 import { JoiningServer } from "../../harness/server-process.ts";
+import { statusOf } from "../../harness/status.ts";
 import { TestAuthority } from "../../harness/test-authority.ts";
 import { canMount, DISK_BYTES, IDS, type Id, ThreeServers } from "../../harness/three-servers.ts";
 import { until } from "../../harness/until.ts";
@@ -232,11 +234,18 @@ async function becomesQuiet(): Promise<void> {
 }
 
 /** By the logs, which are quicker than a scrape. Not by term, since a snapshot takes that back. */
-function newestLeader(): Id {
-  const lines = IDS.flatMap((id) => three.servers[id].output);
-  const elected = lines.filter((line) => line.includes('"role":"leader"'));
-  const entries = elected.map((line) => JSON.parse(line));
-  return entries.sort((a, b) => +new Date(b.time) - +new Date(a.time))[0].node;
+/** Waits until one of these nodes says that it leads a majority. */
+async function leaderAmong(ids: readonly Id[]): Promise<Id> {
+  const leads = async (id: Id) => {
+    const status = await statusOf(three.grpc(id), { ca: lab.ca });
+    return status?.hasQuorum && status.leaderId === id ? id : undefined;
+  };
+  let leader: Id | undefined;
+  await until(async () => {
+    leader = (await Promise.all(ids.map(leads))).find((id) => id !== undefined);
+    return leader !== undefined;
+  }, "a leader");
+  return leader as Id;
 }
 
 test("every alert rule has a case here, and says what to do", () => {
@@ -348,10 +357,11 @@ describe.runIf(canRun)("alerts (need root, prometheus and faketime)", () => {
     const firing = `ALERTS{alertname="${ELECTIONS}",alertstate="firing"}`;
     await becomesQuiet();
     await until(async () => {
-      const node = newestLeader();
+      const node = await leaderAmong(IDS);
       three.signal(node, "SIGSTOP");
-      await until(() => newestLeader() !== node, "another leader");
-      three.signal(node, "SIGCONT");
+      await leaderAmong(IDS.filter((id) => id !== node)).finally(() =>
+        three.signal(node, "SIGCONT"),
+      );
       return (await prometheus.query(firing)).length === 1;
     }, ELECTIONS);
   });

@@ -73,9 +73,13 @@ it.each([{ args: ["--version"] }, { args: ["dev", "--help"] }])(
     const env = { NODE_OPTIONS: `--import=${MODULE_SPY}`, PARLEY_SOURCES: "1" };
     const { stderr } = await run(args, { env });
     const loaded = stderr.split("\n").filter((line) => line.startsWith("loaded "));
-    expect(loaded.join()).toContain("commander");
-    // All of them together are some hundreds.
-    expect(loaded.length).toBeLessThan(50);
+    const libraries = loaded.flatMap((line) => /node_modules\/([^/]+)/.exec(line)?.[1] ?? []);
+    expect(libraries).toContain("commander");
+    expect(libraries.filter((name) => name !== "commander" && name !== "picocolors")).toEqual([]);
+    const small =
+      /packages\/platform\/|\/(duration|config-error|defaults|errors|reasons|server-text)\.ts$/;
+    const packages = loaded.filter((line) => /\/(packages\/\w+|apps\/server)\/src\//.test(line));
+    expect(packages.filter((line) => !small.test(line))).toEqual([]);
   },
 );
 

@@ -256,7 +256,8 @@ export class AppLink {
   #report(what: string, why: string | undefined, advice: string): void {
     if (this.#isClosed) return;
     const { accountId } = this.actor;
-    const problem = why && `The app did not acknowledge a delivery: ${why}. ${advice}`;
+    const problem =
+      why && `The app did not acknowledge a delivery: ${why.replace(/\.$/, "")}. ${advice}`;
     this.#parts.dependencies?.record("app", { problem }, accountId);
     if (why !== undefined) this.#owner.noteFailure(accountId, what, why);
   }

@@ -95,7 +95,6 @@ export class PermissionFixture {
   readonly #snapshot: Uint8Array;
   #world: World;
   #isChanged = false;
-  #seed = 0;
 
   private constructor(
     world: World,
@@ -139,8 +138,7 @@ export class PermissionFixture {
   async #untouched(): Promise<World> {
     if (!this.#isChanged) return this.#world;
     // Another seed than the log's own, whose tokens are in use.
-    this.#seed += 1;
-    const world = await World.start({ ...COMPANY, seed: this.#seed, snapshot: this.#snapshot });
+    const world = await World.start({ ...COMPANY, seed: 1, snapshot: this.#snapshot });
     this.#isChanged = false;
     this.#world = world;
     return world;

@@ -71,7 +71,7 @@ test("whatever a text holds, forwarding it calls nobody, and a comment below it 
   fc.assert(property, { seed: 35, numRuns: 1_000 });
 });
 
-test("P11: eight times the text takes about eight times as long", () => {
+test("P11: the work grows with the text, and not with its square", () => {
   const microseconds = (text: string, times: number) => {
     const before = process.threadCpuUsage();
     for (let round = 0; round < times; round += 1) proseOf(text);
@@ -80,10 +80,10 @@ test("P11: eight times the text takes about eight times as long", () => {
   };
   const known = ["~~~a\n", "www.a北", "a_", "*_", "- ", "\n- - a", "[[]", "<http://a", "\\*a "];
   for (const unit of [...known, ...fc.sample(texts(4), { seed: 35, numRuns: 15 })]) {
-    // Beyond a message's size, so that a square stands out from the clock's steps.
+    // A square would make this ratio 32. Caches and garbage collection alone can make it 3.
     const isLinear = () =>
-      microseconds("".padEnd(65_536, unit), 1) <
-      3 * microseconds("".padEnd(8_192, unit), 8) + 8_000;
+      microseconds("".padEnd(131_072, unit), 1) <
+      6 * microseconds("".padEnd(4_096, unit), 32) + 8_000;
     expect(isLinear() || isLinear(), JSON.stringify(unit)).toBe(true);
   }
 });
