@@ -1,11 +1,11 @@
-// For files that share a process: each finds environment, umask, clock and functions as new.
+// For files that share a process: each finds environment, umask, clock, globals and mocks as new.
 import { afterAll, vi } from "vitest";
 
 const before = { ...process.env };
 const umask = process.umask();
 
 afterAll(() => {
-  vi.restoreAllMocks().useRealTimers().unstubAllEnvs();
+  vi.restoreAllMocks().useRealTimers().unstubAllEnvs().unstubAllGlobals();
   for (const name of Object.keys(process.env)) if (!(name in before)) delete process.env[name];
   Object.assign(process.env, before);
   process.umask(umask);

@@ -16,6 +16,7 @@ beforeAll(async () => {
     "server.skipGroups": "Gruppen: {why}",
   });
   await Promise.all([loadReleasedSentences(), loadProblemTexts()]);
+  return () => setLocale("en", {});
 });
 
 test("a text is translated by its id, also within another", () => {
