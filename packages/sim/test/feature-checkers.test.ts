@@ -230,6 +230,7 @@ describe("muting", () => {
     const entries = [{ index, term: 1, command: Command.encode(command).finish() }];
     checker.onApplied(1, batch({ index, outcome, changes }), entries);
   };
+  const promote = { $case: "setRole", value: { roomId: 7, accountId: 2, role: 2 } } as const;
   const mute = (durationMs: number, muted = true) =>
     ({ $case: "muteMember", value: { roomId: 7, accountId: 2, muted, durationMs } }) as const;
   const send = (clientMessageId: string) => {
@@ -258,23 +259,21 @@ describe("muting", () => {
     apply(checker, 1, mute(500), { requestId: "mute", atMs: NOW_MS + 600 });
     apply(checker, 2, send("later"), { atMs: NOW_MS + 700 });
     apply(checker, 1, mute(0), { atMs: NOW_MS + 800 });
-    apply(
-      checker,
-      1,
-      { $case: "setRole", value: { roomId: 7, accountId: 2, role: 2 } },
-      { role: 2 },
-    );
+    apply(checker, 1, promote, { role: 2 });
     apply(checker, 2, send("last"));
     expect(found).toEqual([]);
   });
 
   test("catches a muted member's message, an admin's too, and a refusal of who is not muted", () => {
+    apply(checker, 1, promote, { role: 2 });
     apply(checker, 1, mute(0), { role: 2 });
+    // After a jump of the clocks, any command announces the muted members again.
+    apply(checker, 1, send("other"), { role: 2 });
     apply(checker, 2, send("words"));
-    expect(found.splice(0)).toEqual(["account 2 in room 7 at index 2 writes, and is muted"]);
+    expect(found.splice(0)).toEqual(["account 2 in room 7 at index 4 writes, and is muted"]);
     apply(checker, 1, mute(0, false));
     apply(checker, 2, send("more"), { reason: "MUTED" });
-    expect(found).toEqual(["account 2 in room 7 at index 4 is refused as muted, and is not"]);
+    expect(found).toEqual(["account 2 in room 7 at index 6 is refused as muted, and is not"]);
   });
 });
 

@@ -15,6 +15,7 @@ export class Muting implements Checker {
   readonly #coverage: Coverage;
   /** The chat's age at which each mute ends, by room and account. */
   readonly #mutedUntilMs = new Map<string, number>();
+  readonly #roles = new Map<string, number>();
   /** Commands already applied. A retry changes nothing. */
   readonly #done = new Set<string>();
   #ageMs = 0;
@@ -29,11 +30,13 @@ export class Muting implements Checker {
     for (const { command, applied, ageMs } of this.#first.of(batch, entries)) {
       this.#ageMs = ageMs;
       this.#look(command, applied);
-      // Promotion to admin lifts a mute, but an owner can still mute an admin.
-      if (command.op?.$case === "muteMember") continue;
       for (const change of applied.changes) {
-        if (change.kind !== "member" || change.role < ADMIN) continue;
-        this.#mutedUntilMs.delete(key(change.roomId, change.accountId));
+        if (change.kind !== "member") continue;
+        const member = key(change.roomId, change.accountId);
+        // Becoming an admin lifts a mute. Being one does not: an owner can mute an admin.
+        const isNewRole = change.role !== this.#roles.get(member);
+        if (isNewRole && change.role >= ADMIN) this.#mutedUntilMs.delete(member);
+        this.#roles.set(member, change.role);
       }
     }
   }
