@@ -44,7 +44,7 @@ function serviceOf(world: World, options: Options = {}): ClusterService {
     operators,
     chat: world.service,
     management: options.management,
-    // Membership has a real cluster in cluster/members.test.ts.
+    // Membership has a real cluster in test/members.integration.test.ts.
     snapshots: {
       take: (minRevision) => {
         onSnapshot?.(minRevision);
