@@ -94,6 +94,7 @@ export class Site {
     const options = {
       servers: data.map(({ id }) => this.addressOf(id)),
       writers: 4,
+      pauseMs: 40,
       subscribers: 2,
       rooms: 2,
       tls: { ca: await readFile(this.#ca, "utf8") },

@@ -37,6 +37,7 @@ async function boot(nodes: number): Promise<{ cluster: DevCluster; crowd: Crowd 
   crowd = await Crowd.gather({
     servers: cluster.addresses,
     writers: 4,
+    pauseMs: 40,
     subscribers: 2,
     rooms: 2,
   });
