@@ -27,7 +27,6 @@ export const samples = {
       requestId,
     },
     weight: RARE,
-    story: "erasure",
   },
   getRetention: { calls: [{ byRole: EVERYBODY }] },
   previewRetention: { calls: [{ byRole: ADMINS, request: () => ({ keepMs: 86_400_000 }) }] },
@@ -50,7 +49,6 @@ export const samples = {
       requestId,
     },
     weight: RARE,
-    story: "step",
   },
   getTeam: { calls: [{ byRole: EVERYBODY }] },
 } satisfies Partial<Samples>;

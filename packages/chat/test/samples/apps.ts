@@ -67,7 +67,7 @@ export const samples = {
         request: ({ botId }) => ({ use: 1, botId }),
       },
     ],
-    story: "step",
+    sharedWith: "app",
   },
   adoptBot: {
     calls: [
@@ -78,7 +78,6 @@ export const samples = {
       },
     ],
     command: { botId, requestId },
-    story: "step",
   },
   keepWebhook: {
     calls: [
@@ -94,7 +93,6 @@ export const samples = {
       },
     ],
     command: { tokenId: botId, requestId },
-    story: "step",
   },
   createBotToken: {
     calls: [
@@ -109,9 +107,9 @@ export const samples = {
       kind: fc.constantFrom(0, 1, 2, 3),
       tokenHash: token,
       scopes: fc.constantFrom([], [1, 2], [9], [20]),
+      clientSecretId: fc.oneof({ weight: 4, arbitrary: fc.constant(undefined) }, botId),
       roomId: fc.oneof(fc.constant(0), roomId),
     },
-    story: "step",
   },
   revokeBotToken: {
     calls: [
@@ -122,7 +120,6 @@ export const samples = {
       },
     ],
     command: { tokenId: botId, requestId },
-    story: "step",
   },
   createBot: {
     calls: [{ byRole: ADMINS, request: () => ({ name: "newcomer" }) }],
@@ -132,7 +129,6 @@ export const samples = {
       displayName: text("Bot"),
       sealKey: token,
     },
-    story: "step",
   },
   createWebhook: {
     calls: [{ inRoom: ROOM_ADMINS, request: ({ roomId }) => ({ roomId, secret: "w".repeat(22) }) }],
@@ -143,7 +139,6 @@ export const samples = {
       tokenHash: token,
       sealKey: token,
     },
-    story: "step",
   },
   updateBot: {
     calls: [
@@ -165,7 +160,6 @@ export const samples = {
         urls: [{ use: "/go", url: "https://b.test/" }],
       }),
     },
-    story: "step",
   },
   deleteBot: {
     calls: [
@@ -176,7 +170,6 @@ export const samples = {
       },
     ],
     command: { botId, requestId },
-    story: "step",
   },
   listBots: {
     calls: [
@@ -201,7 +194,6 @@ export const samples = {
         request: ({ botId }) => ({ botId }),
       },
     ],
-    story: "step",
   },
   listCommands: { calls: [{ byRole: EVERYBODY, request: ({ roomId }) => ({ roomId }) }] },
   runCommand: {
@@ -221,7 +213,7 @@ export const samples = {
         request: ({ roomId }) => ({ roomId, name: "go" }),
       },
     ],
-    story: "content",
+    sharedWith: "app",
   },
   click: {
     calls: [
@@ -240,7 +232,7 @@ export const samples = {
         request: ({ roomId }) => ({ roomId, seq: 2, action: "go" }),
       },
     ],
-    story: "content",
+    sharedWith: "app",
   },
   post: {
     calls: [
@@ -261,7 +253,7 @@ export const samples = {
       mentionsRoom: fc.boolean(),
       source: text("", "{}"),
     },
-    story: "content",
+    sharedWith: "room",
   },
   schedulePost: {
     calls: [{ byRole: ONLY_BOTS, request: ({ roomId }) => ({ roomId, body: "hi", dueAtMs: 1 }) }],
@@ -276,7 +268,7 @@ export const samples = {
       mentionIds: fc.array(accountId, { maxLength: 2 }),
       mentionsRoom: fc.boolean(),
     },
-    story: "step",
+    sharedWith: "room",
   },
   updatePost: {
     calls: [{ byRole: ONLY_BOTS, request: ({ roomId }) => ({ roomId, seq: 2, body: "hi" }) }],
@@ -289,12 +281,12 @@ export const samples = {
       source: text("", "{}"),
       version: fc.constantFrom(undefined, 0, 1),
     },
-    story: "content",
+    sharedWith: "room",
   },
   postEphemeral: {
     calls: [{ byRole: ONLY_BOTS, request: ({ roomId }) => ({ roomId, accountId: 2, body: "hi" }) }],
     scope: "write",
-    story: "content",
+    sharedWith: "addressee",
   },
   showView: {
     calls: [{ byRole: ONLY_BOTS, request: () => ({ step: 4, accountId: 2 }) }],
@@ -310,7 +302,7 @@ export const samples = {
       source: text("{}"),
       content: fc.constant(new Uint8Array()),
     },
-    story: "step",
+    sharedWith: "addressee",
   },
   closeView: { command: { viewId: laterId, all: fc.boolean() } },
 } satisfies Partial<Samples>;

@@ -33,12 +33,10 @@ export const samples = {
   setFileQuota: {
     calls: [{ byRole: ADMINS, request: () => ({ bytes: 2 ** 30 }) }],
     command: { bytes: fc.constantFrom(2 ** 23, 2 ** 50, 2 ** 23 - 1, 0) },
-    story: "setting",
   },
   setAccountFileQuota: {
     calls: [{ byRole: ADMINS, request: () => ({ bytes: 2 ** 30 }) }],
     command: { bytes: fc.constantFrom(2 ** 23, 0) },
-    story: "setting",
   },
   moveFile: {
     command: {
@@ -58,7 +56,7 @@ export const samples = {
       size: fc.constantFrom(4, 0, 2 ** 30),
       folder: text("", "a"),
     },
-    story: "content",
+    sharedWith: "room",
   },
   uploadPiece: {
     calls: [
@@ -79,13 +77,12 @@ export const samples = {
       hashAfter: zeros(32),
       preview: zeros(0),
     },
-    story: "content",
+    sharedWith: "room",
   },
   cancelUpload: {
     calls: [{ byRole: EVERYBODY, request: () => FILE }],
     scope: "files",
     command: { clientFileId },
-    story: "content",
   },
   upload: {
     calls: [{ byRole: EVERYBODY, request: () => FILE }],
@@ -106,7 +103,7 @@ export const samples = {
       preview: fc.uint8Array({ minLength: 0, maxLength: 2 }),
     },
     weight: 5,
-    story: "content",
+    sharedWith: "room",
   },
 } satisfies Partial<Samples>;
 

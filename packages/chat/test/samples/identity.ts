@@ -41,7 +41,7 @@ export const samples = {
     calls: [{ byRole: EVERYBODY, request: () => ({ displayName: "me" }) }],
     scope: "write",
     command: { displayName: text("A", "B") },
-    story: "ownPreference",
+    sharedWith: "everybody",
   },
   deleteAccount: {
     calls: [
@@ -51,7 +51,6 @@ export const samples = {
       },
     ],
     command: { credentialsRevision: accountId },
-    story: "step",
   },
   listAccounts: { calls: [{ byRole: EVERYBODY }], scope: "people" },
   getAccount: {
@@ -79,7 +78,6 @@ export const samples = {
       accountId: fc.oneof(fc.constant(0), accountId),
       mediaType: text("image/png"),
     },
-    story: "ownPreference",
   },
   getAvatar: { calls: [{ byRole: EVERYBODY, request: () => ({ accountId: 2 }) }], scope: "people" },
   block: {
@@ -90,7 +88,6 @@ export const samples = {
       },
     ],
     command: { accountId, blocked: fc.boolean() },
-    story: "ownPreference",
   },
   listBlocked: { calls: [{ byRole: EVERYBODY }] },
   noteConflict: {
@@ -101,13 +98,11 @@ export const samples = {
     calls: [{ byRole: EVERYBODY, request: () => ({ code: "2222-2222-2222" }) }],
     command: { code, requestId },
     weight: RARE,
-    story: "calledByOthers",
   },
   signInDevice: {
     calls: [{ byRole: EVERYBODY, request: () => ({ secret: SECRET }) }],
     command: { code, ...signIn },
     weight: RARE,
-    story: "step",
   },
   setOwnEmail: {
     calls: [
@@ -118,7 +113,6 @@ export const samples = {
     ],
     command: { email },
     weight: RARE,
-    story: "step",
   },
   confirmEmail: { command: { accountId, email }, weight: RARE },
   setEmail: {
@@ -131,7 +125,6 @@ export const samples = {
     ],
     command: { accountId, email },
     weight: RARE,
-    story: "step",
   },
   mailLink: {
     calls: [
@@ -139,17 +132,14 @@ export const samples = {
     ],
     command: { accountId },
     weight: RARE,
-    story: "step",
   },
   forgotPassword: {
     calls: [{ byRole: EVERYBODY, request: () => ({ name: "nina" }) }],
     command: { accountId },
     weight: RARE,
-    story: "step",
   },
   testMail: {
     calls: [{ byRole: ADMINS, request: () => ({ email: "me@example.org" }) }],
-    story: "setting",
   },
   countWrongCode: { command: { accountId }, weight: RARE },
   createAccount: {
@@ -162,7 +152,6 @@ export const samples = {
       ttlMs: fc.constantFrom(1, HOUR_MS, Number.MAX_SAFE_INTEGER),
       renewLink: fc.boolean(),
     },
-    story: "step",
   },
   setAccountActive: {
     calls: [
@@ -172,19 +161,16 @@ export const samples = {
       },
     ],
     command: { accountId, active: fc.boolean() },
-    story: "step",
   },
   renameAccount: {
     calls: [{ byRole: ADMINS, request: () => ({ username: "paul", newUsername: "saul" }) }],
     command: { accountId, ...names, displayName: text("", "Eve") },
     weight: RARE,
-    story: "step",
   },
   removeAccount: {
     calls: [{ byRole: ADMINS, request: () => ({ username: "paul" }) }],
     command: { accountId },
     weight: RARE,
-    story: "step",
   },
   resetAccess: {
     calls: [
@@ -197,7 +183,6 @@ export const samples = {
     ],
     command: { accountId, secondFactor: flag, provider: flag },
     weight: RARE,
-    story: "step",
   },
   changePassword: {
     calls: [
@@ -206,11 +191,9 @@ export const samples = {
         request: (_, me) => ({ password: `${me}-password`, newPassword: NEW_PASSWORD }),
       },
     ],
-    story: "step",
   },
   resetPassword: {
     calls: [{ byRole: OWNER, request: () => ({ username: "nina", newPassword: NEW_PASSWORD }) }],
-    story: "step",
   },
   setPassword: {
     command: {
@@ -233,7 +216,6 @@ export const samples = {
       secretHash: inviteSecret,
       ttlMs: fc.constantFrom(0, 1, HOUR_MS, Number.MAX_SAFE_INTEGER),
     },
-    story: "step",
   },
   usePasswordLink: {
     calls: [
@@ -243,7 +225,6 @@ export const samples = {
       },
     ],
     command: { secretHash: inviteSecret, passwordHash: text("phc3") },
-    story: "step",
   },
   getPeople: {
     calls: [
@@ -261,12 +242,10 @@ export const samples = {
       markedSeq: fc.option(seq, { nil: undefined }),
     },
     weight: 2,
-    story: "ownPreference",
   },
   setReadReceipts: {
     calls: [{ byRole: EVERYBODY, request: () => ({ shown: false }) }],
     command: { shown: fc.boolean() },
-    story: "ownPreference",
   },
   setProfileDetails: {
     calls: [{ byRole: EVERYBODY, request: () => ({ jobTitle: "Cook" }) }],
@@ -277,7 +256,7 @@ export const samples = {
       language: fc.constantFrom(undefined, undefined, "", "pt-BR", "../en"),
       requestId,
     },
-    story: "ownPreference",
+    sharedWith: "everybody",
   },
   getProfileDetails: {
     calls: [
@@ -305,7 +284,6 @@ export const samples = {
       inviteHash: maybeInvite,
     },
     weight: 2,
-    story: "step",
   },
   setRegistration: {
     calls: [
@@ -313,28 +291,24 @@ export const samples = {
     ],
     command: { mode: fc.constantFrom(0, 1, 2, 3) },
     weight: 2,
-    story: "calledByOthers",
   },
   getRegistration: { calls: [{ byRole: EVERYBODY }] },
   setAccountRole: {
     calls: [{ byRole: ADMINS, request: () => ({ username: "paul", role: 3 }) }],
     command: { accountId, role: fc.constantFrom(1, 2, 3, 3, 4) },
     weight: RARE,
-    story: "step",
   },
   transferOwnership: {
     calls: [
       { byRole: { ...OWNER, guest: "ACCOUNT_NOT_FOUND" }, request: () => ({ username: "nina" }) },
     ],
     command: { accountId },
-    story: "step",
   },
   makeOwner: { command: { accountId, secretHash: token, operator: text("(ops)") }, weight: RARE },
   setScimToken: {
     calls: [{ byRole: OWNER, request: () => ({ secret: SECRET }) }],
     command: { tokenHash: maybeInvite },
     weight: RARE,
-    story: "calledByOthers",
   },
   provisionPerson: {
     command: {
@@ -367,7 +341,6 @@ export const samples = {
       recoveryHashes: fc.array(token, { maxLength: 2 }),
     },
     weight: RARE,
-    story: "closesAccess",
   },
   removeSecondFactor: {
     calls: [{ byRole: everybodyGets("INVALID_ARGUMENT") }],
@@ -375,14 +348,12 @@ export const samples = {
       proof: maybe(fc.record({ factorRevision: madeId, step: fc.nat(3), recoveryHash: token })),
     },
     weight: RARE,
-    story: "needsCode",
   },
   createSealKey: { command: { key: token }, weight: RARE },
   login: {
     calls: [
       { byRole: EVERYBODY, request: () => ({ username: "paul", password: "paul-password" }) },
     ],
-    story: "step",
   },
   createSession: {
     command: {
@@ -401,11 +372,10 @@ export const samples = {
       lifeMsMax: fc.constantFrom(TTL_MS + HOUR_MS, 2 * TTL_MS, Number.MAX_SAFE_INTEGER),
     },
   },
-  logout: { calls: [{ byRole: EVERYBODY }], story: "step" },
+  logout: { calls: [{ byRole: EVERYBODY }] },
   endSession: { command: { sessionId: someId } },
   revokeSession: {
     calls: [{ byRole: everybodyGets("SESSION_NOT_FOUND"), request: () => ({ sessionId: 2 }) }],
-    story: "closesAccess",
   },
   listSessions: { calls: [{ byRole: EVERYBODY }] },
   beginSignOn: { calls: [{ byRole: EVERYBODY, request: () => ({ secret: SECRET }) }] },
@@ -426,7 +396,6 @@ export const samples = {
       groupIds: fc.array(madeId, { maxLength: 9 }),
     },
     weight: RARE,
-    story: "step",
   },
   testSignOn: { calls: [{ byRole: ADMINS, request: () => ({ secret: SECRET, url: "{}" }) }] },
   linkProvider: {
@@ -438,7 +407,6 @@ export const samples = {
     ],
     command: { identity: maybe(identity) },
     weight: RARE,
-    story: "step",
   },
   endProviderSignIns: { command: { accountId, sessionIds: people }, weight: RARE },
   setStatus: {
@@ -449,12 +417,11 @@ export const samples = {
       durationMs: fc.constantFrom(0, 1, HOUR_MS, Number.MAX_SAFE_INTEGER),
       requestId,
     },
-    story: "ownPreference",
+    sharedWith: "everybody",
   },
   setAway: {
     calls: [{ byRole: EVERYBODY, request: () => ({ away: true }) }],
     command: { away: fc.boolean(), requestId },
-    story: "ownPreference",
   },
   saveUserGroup: {
     calls: [{ byRole: ADMINS, request: () => ({ name: "cooks" }) }],
@@ -464,13 +431,12 @@ export const samples = {
       rooms: maybe(fc.record({ ids: fc.array(roomId, { maxLength: 2 }) })),
     },
     weight: RARE,
-    story: "setting",
+    sharedWith: "everybody",
   },
   deleteUserGroup: {
     calls: [{ byRole: ADMINS, request: ({ groupId }) => ({ groupId }) }],
     command: { groupId: madeId, requestId },
     weight: RARE,
-    story: "setting",
   },
   listUserGroups: { calls: [{ byRole: MEMBERS }], scope: "people" },
   listUserGroupMembers: {

@@ -46,13 +46,11 @@ export const samples = {
     ],
     command: { everything: flag },
     weight: RARE,
-    story: "endsWithSignIn",
   },
   endExport: {
     calls: [{ byRole: EVERYBODY, request: () => ({ exportId: 1 }) }],
     command: { exportId: roomOrMadeId },
     weight: RARE,
-    story: "endsWithSignIn",
   },
   exportPeople: {
     calls: [{ byRole: everybodyGets("INVALID_ARGUMENT"), request: () => ({ exportId: 1 }) }],
@@ -64,7 +62,7 @@ export const samples = {
     calls: [{ byRole: everybodyGets("INVALID_ARGUMENT"), request: () => ({ exportId: 1 }) }],
   },
   findImported: { calls: [{ byRole: OWNER }] },
-  importMessages: { calls: [{ byRole: OWNER }], story: "ownerOnly" },
+  importMessages: { calls: [{ byRole: OWNER }] },
   importMessage: {
     command: {
       message: message.map((it) => messageOf(ImportedMessage, it)),
@@ -86,7 +84,6 @@ export const samples = {
       sealKey: token,
     },
     weight: RARE,
-    story: "step",
   },
   importRoom: {
     calls: [{ byRole: OWNER, request: () => ({ key: "r", visibility: PUBLIC }) }],
@@ -104,13 +101,11 @@ export const samples = {
       merge: flag,
     },
     weight: RARE,
-    story: "ownerOnly",
   },
   importMembers: {
     calls: [{ byRole: { ...OWNER, owner: "ROOM_NOT_FOUND" }, request: () => ({ roomId: 1 }) }],
     command: { roomId: roomOrMadeId, members: fc.array(member, { maxLength: 2 }) },
     weight: RARE,
-    story: "ownerOnly",
   },
   importFollowers: {
     calls: [{ byRole: { ...OWNER, owner: "ROOM_NOT_FOUND" }, request: () => ({ roomId: 1 }) }],
@@ -120,7 +115,6 @@ export const samples = {
       requestId,
     },
     weight: RARE,
-    story: "ownerOnly",
   },
   reassignImported: {
     calls: [
@@ -131,7 +125,6 @@ export const samples = {
     ],
     command: { accountId: roomOrMadeId, receiverId: accountId, requestId },
     weight: RARE,
-    story: "ownerOnly",
   },
   openDirect: {
     calls: [
@@ -143,7 +136,6 @@ export const samples = {
     ],
     scope: "write",
     command: { accountId },
-    story: "step",
   },
   send: {
     calls: [
@@ -173,14 +165,13 @@ export const samples = {
       ),
     },
     weight: 8,
-    story: "step",
+    sharedWith: "room",
   },
   previewUndoImports: { calls: [{ byRole: OWNER }] },
   undoImports: {
     calls: [{ byRole: OWNER }],
     command: { requestId },
     weight: RARE,
-    story: "ownerOnly",
   },
 } satisfies Partial<Samples>;
 

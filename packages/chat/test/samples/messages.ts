@@ -44,7 +44,6 @@ export const samples = {
       baseRevision: fc.oneof(fc.constant(0), fc.nat(60)),
       requestId,
     },
-    story: "ownPreference",
   },
   listDrafts: { calls: [{ byRole: EVERYBODY }] },
   edit: {
@@ -65,7 +64,7 @@ export const samples = {
       allowEmptyBody: fc.constantFrom(false, false, false, true),
     },
     weight: 3,
-    story: "content",
+    sharedWith: "room",
   },
   delete: {
     calls: [
@@ -84,19 +83,18 @@ export const samples = {
       ),
     },
     weight: 3,
-    story: "content",
   },
   addEmoji: {
     calls: [{ byRole: MEMBERS, request: () => ({ name: "ship", data: png(8) }) }],
     command: { name: text("ship", "!"), data: token, mediaType: text("image/png") },
     weight: RARE,
-    story: "setting",
+    sharedWith: "everybody",
   },
   removeEmoji: {
     calls: [{ byRole: MEMBERS, request: () => ({ name: "ship" }) }],
     command: { name: text("ship"), requestId },
     weight: RARE,
-    story: "setting",
+    sharedWith: "admins",
   },
   listEmoji: { calls: [{ byRole: EVERYBODY }], scope: "any" },
   getEmoji: { calls: [{ byRole: EVERYBODY, request: () => ({ name: "ship" }) }], scope: "any" },
@@ -107,7 +105,6 @@ export const samples = {
   setLinkPreviews: {
     calls: [{ byRole: ADMINS, request: () => ({ enabled: true }) }],
     command: { enabled: fc.boolean(), requestId },
-    story: "setting",
   },
   getLinkPreviews: { calls: [{ byRole: EVERYBODY }] },
   removeLinkPreviews: {
@@ -119,7 +116,6 @@ export const samples = {
       },
     ],
     command: { roomId, seq, requestId },
-    story: "content",
   },
   addLinkPicture: {
     command: {
@@ -152,7 +148,6 @@ export const samples = {
   markActivityRead: {
     calls: [{ byRole: EVERYBODY, request: () => ({ noticeIds: [1] }) }],
     command: { noticeIds: fc.array(fc.nat(80), { maxLength: 51, size: "max" }) },
-    story: "ownPreference",
   },
   react: {
     calls: [
@@ -164,12 +159,11 @@ export const samples = {
     scope: "react",
     command: { roomId, seq, emoji: text("+1", "\u2764\ufe0f"), add: fc.boolean() },
     weight: 4,
-    story: "content",
+    sharedWith: "room",
   },
   saveMessage: {
     calls: [{ inRoom: ROOM_MEMBERS, request: ({ roomId }) => ({ roomId, seq: 2, saved: true }) }],
     command: { roomId, seq, saved: fc.boolean(), requestId },
-    story: "ownPreference",
   },
   listSaved: { calls: [{ byRole: EVERYBODY }] },
   addReminder: {
@@ -177,7 +171,6 @@ export const samples = {
       { inRoom: ROOM_READERS, request: ({ roomId, dueAtMs }) => ({ roomId, seq: 2, dueAtMs }) },
     ],
     command: { dueAtMs, text: text("", "Call"), roomId, seq, requestId },
-    story: "ownPreference",
   },
   scheduleMessage: {
     calls: [
@@ -189,7 +182,7 @@ export const samples = {
         .record({ roomId, body: text("soon"), threadRootSeq, clientMessageId: clientId })
         .map((fields) => messageOf(SendCommand, fields)),
     },
-    story: "content",
+    sharedWith: "room",
   },
   rescheduleLater: {
     calls: [
@@ -200,7 +193,6 @@ export const samples = {
       },
     ],
     command: { id: laterId, dueAtMs, requestId },
-    story: "ownPreference",
   },
   editScheduled: {
     calls: [
@@ -216,7 +208,7 @@ export const samples = {
       mentionIds: fc.array(accountId, { maxLength: 2 }),
       mentionsRoom: fc.boolean(),
     },
-    story: "content",
+    sharedWith: "room",
   },
   sendScheduled: {
     calls: [
@@ -227,7 +219,6 @@ export const samples = {
       },
     ],
     command: { id: laterId, requestId },
-    story: "content",
   },
   removeLater: {
     calls: [
@@ -239,7 +230,6 @@ export const samples = {
     ],
     scope: "write",
     command: { id: laterId, requestId },
-    story: "ownPreference",
   },
   listLater: { calls: [{ byRole: EVERYBODY }] },
   fireLater: { command: { id: laterId }, weight: 3 },
@@ -265,20 +255,17 @@ export const samples = {
       seen: fc.boolean(),
       requestId,
     },
-    story: "ownPreference",
   },
   listSeen: { calls: [{ byRole: EVERYBODY }] },
   followThread: {
     calls: [{ inRoom: ROOM_MEMBERS, request: ({ roomId }) => ({ roomId, seq: 2, follow: true }) }],
     command: { roomId, seq, follow: fc.boolean() },
     weight: 2,
-    story: "ownPreference",
   },
   markThreadUnread: {
     calls: [{ inRoom: ROOM_MEMBERS, request: ({ roomId }) => ({ roomId, seq: 3 }) }],
     command: { roomId, seq },
     weight: 2,
-    story: "ownPreference",
   },
   thread: {
     calls: [{ inRoom: ROOM_READERS, request: ({ roomId }) => ({ roomId, threadRootSeq: 2 }) }],
@@ -289,7 +276,6 @@ export const samples = {
     scope: "read",
     command: { roomId, seq, threadRootSeq },
     weight: 3,
-    story: "ownPreference",
   },
   unread: { calls: [{ byRole: EVERYBODY }], scope: "read" },
 } satisfies Partial<Samples>;

@@ -26,7 +26,6 @@ export const samples = {
     calls: [{ byRole: EVERYBODY }],
     command: { enabled: flag, requestId },
     weight: RARE,
-    story: "ownPreference",
   },
   unsubscribe: { command: { accountId }, weight: RARE },
   addMailedLink: { command: { mailId: madeId, secretHash: token, email }, weight: RARE },
@@ -62,7 +61,6 @@ export const samples = {
       pausedUntilMs: fc.constantFrom(undefined, 0, Number.MAX_SAFE_INTEGER),
       requestId,
     },
-    story: "ownPreference",
   },
   setRoomNotifications: {
     calls: [{ inRoom: ROOM_MEMBERS, request: ({ roomId }) => ({ roomId, level: 1 }) }],
@@ -72,7 +70,6 @@ export const samples = {
       requestId,
     },
     weight: 2,
-    story: "ownPreference",
   },
   getPush: { calls: [{ byRole: EVERYBODY }] },
   // Push is turned off in the fixture.
@@ -80,12 +77,10 @@ export const samples = {
     calls: [{ byRole: everybodyGets("PERMISSION_DENIED") }],
     command: { publicKey: zeros(65, 0), privateKey: zeros(32) },
     weight: RARE,
-    story: "setting",
   },
   setPush: {
     calls: [{ byRole: EVERYBODY }],
     command: { sessionId: accountId, subscription: fc.constantFrom(undefined, SUBSCRIPTION) },
-    story: "endsWithSignIn",
   },
   recordPushes: {
     command: {

@@ -39,7 +39,6 @@ export const samples = {
     command: {
       accountIds: fc.oneof(fc.subarray([1, 2, 3, 4], { minLength: 3 }), fc.array(accountId)),
     },
-    story: "content",
   },
   createInvite: {
     calls: [
@@ -60,7 +59,6 @@ export const samples = {
       guest: fc.constantFrom(undefined, undefined, true),
     },
     weight: 4,
-    story: "step",
   },
   revokeInvite: {
     calls: [
@@ -71,7 +69,6 @@ export const samples = {
       },
     ],
     command: { inviteId: someId },
-    story: "closesAccess",
   },
   listInvites: {
     calls: [{ inRoom: ROOM_READERS, request: ({ roomId }) => ({ roomId }) }, { byRole: EVERYBODY }],
@@ -81,7 +78,6 @@ export const samples = {
     scope: "join",
     command: { roomId, inviteHash: maybeInvite },
     weight: 3,
-    story: "step",
   },
   leaveRoom: {
     calls: [
@@ -92,7 +88,6 @@ export const samples = {
     ],
     scope: "any",
     command: { roomId },
-    story: "step",
   },
   inviteMember: {
     calls: [
@@ -109,7 +104,6 @@ export const samples = {
     scope: "rooms",
     command: { roomId, accountId },
     weight: 2,
-    story: "step",
   },
   removeMember: {
     calls: [
@@ -121,7 +115,6 @@ export const samples = {
     scope: "rooms",
     command: { roomId, accountId, ban: fc.boolean() },
     weight: 2,
-    story: "step",
   },
   setRole: {
     calls: [
@@ -131,7 +124,6 @@ export const samples = {
       },
     ],
     command: { roomId, accountId, role: fc.constantFrom(0, 1, 2, 3, -1) },
-    story: "step",
   },
   listMembers: {
     calls: [
@@ -162,7 +154,6 @@ export const samples = {
       durationMs: fc.constantFrom(0, 1, 60_000),
     },
     weight: 6,
-    story: "setting",
   },
   pin: {
     calls: [
@@ -174,12 +165,10 @@ export const samples = {
     scope: "pins",
     command: { roomId, seq, pinned: fc.boolean() },
     weight: 3,
-    story: "content",
   },
   setPinning: {
     calls: [{ inRoom: ROOM_ADMINS, request: ({ roomId }) => ({ roomId, membersPin: true }) }],
     command: { roomId, membersPin: fc.boolean(), requestId },
-    story: "setting",
   },
   listPins: {
     calls: [{ inRoom: ROOM_READERS, request: ({ roomId }) => ({ roomId }) }],
@@ -202,7 +191,6 @@ export const samples = {
       requestId,
     },
     weight: RARE,
-    story: "setting",
   },
   createRoom: {
     calls: [{ byRole: MEMBERS, request: () => ({ name: "mine", visibility: PRIVATE }) }],
@@ -213,7 +201,7 @@ export const samples = {
       visibility: fc.constantFrom(0, 1, 2, 3, 7 as never),
       topic: text("", "talk"),
     },
-    story: "step",
+    sharedWith: "room",
   },
   updateRoom: {
     calls: [
@@ -241,7 +229,7 @@ export const samples = {
       history: fc.constantFrom(0, 1, 2, 3 as never),
       clearTopic: fc.boolean(),
     },
-    story: "step",
+    sharedWith: "room",
   },
   deleteRoom: {
     calls: [
@@ -251,7 +239,6 @@ export const samples = {
       },
     ],
     command: { roomId },
-    story: "step",
   },
   listRooms: {
     calls: [{ byRole: EVERYBODY }, { byRole: EVERYBODY, request: () => ({ public: true }) }],
@@ -264,7 +251,6 @@ export const samples = {
       roomsFolded: fc.option(fc.boolean(), { nil: undefined }),
       requestId,
     },
-    story: "ownPreference",
   },
   closeConversation: {
     calls: [
@@ -281,7 +267,6 @@ export const samples = {
       },
     ],
     command: { roomId, seq, requestId },
-    story: "ownPreference",
   },
   saveSection: {
     calls: [{ byRole: EVERYBODY, request: () => ({ name: "Work" }) }],
@@ -294,12 +279,10 @@ export const samples = {
       removeRoomIds: fc.array(roomId, { maxLength: 1 }),
       requestId,
     },
-    story: "ownPreference",
   },
   deleteSection: {
     calls: [{ byRole: EVERYBODY, request: () => ({ sectionId: 1 }) }],
     command: { sectionId: fc.nat(60), requestId },
-    story: "ownPreference",
   },
   getSidebar: { calls: [{ byRole: EVERYBODY, request: () => ({ withNewest: true }) }] },
 } satisfies Partial<Samples>;

@@ -3,7 +3,6 @@
 import type { OPERATIONS, OperationName, RequestOf } from "@parley/protocol";
 import type fc from "fast-check";
 import type { CommandName, CommandOf } from "../../src/operation.ts";
-import type { Exemption } from "../access/exempt.ts";
 import type { Place, SCOPES } from "../support/permission-fixture.ts";
 import type { ByRole, InRoom } from "./permissions.ts";
 
@@ -22,9 +21,19 @@ export interface OperationSample<Request> {
   readonly scope?: "any" | (typeof SCOPES)[number];
 }
 
+export type SharedWith =
+  /** The members of its room, once it stands in a message or in the room's details. */
+  | "room"
+  /** The person whom the request's `accountId` names. */
+  | "addressee"
+  /** The bot that the request names, or the bots of its room. */
+  | "app"
+  | "admins"
+  | "everybody";
+
 interface WriteSample {
-  /** Whether the access stories have it as a step, or why they don't. */
-  readonly story: "step" | Exemption;
+  /** Who gets the texts of a request besides its caller. The access stories fail if others do. */
+  readonly sharedWith?: SharedWith;
 }
 
 export interface CommandSample<Command> {

@@ -77,7 +77,10 @@ export class TestSink implements FrameSink {
 }
 
 export interface WorldOptions
-  extends Pick<ServiceParts, "provider" | "mail" | "bucket" | "logStore" | keyof SealingConfig> {
+  extends Pick<
+    ServiceParts,
+    "provider" | "push" | "mail" | "bucket" | "logStore" | keyof SealingConfig
+  > {
   readonly tuning?: Partial<NodeTuning>;
   readonly hasher?: PasswordHasher;
   /** Nodes that share tokens through one log need different ones. */

@@ -44,6 +44,8 @@ export class SingleLog implements Replica {
   applyDelayMs = 1;
   showDelayMs = 0;
   readDelayMs = 0;
+  /** While set, reads need no turn of the clock, which is most of their cost. */
+  readsAtOnce = false;
   /** While set, nothing is applied: the node is behind. */
   behind = false;
   hasQuorum = true;
@@ -243,6 +245,7 @@ export class SingleLog implements Replica {
   onApps(): void {}
 
   #read(query: ChatQuery): Promise<ChatAnswer> {
+    if (this.readsAtOnce) return Promise.resolve().then(() => this.#reader.read(query));
     return new Promise((resolve, reject) => {
       this.#clock.after(this.readDelayMs, () => {
         try {

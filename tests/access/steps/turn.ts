@@ -1,5 +1,5 @@
-import { administers } from "../../../src/checks.ts";
-import { type AccountRow, ROOMS } from "../../../src/state/tables.ts";
+import { administers } from "../../../packages/chat/src/checks.ts";
+import { type AccountRow, ROOMS, type RoomRow } from "../../../packages/chat/src/state/tables.ts";
 import type { Company, Person, Secret } from "../company.ts";
 import { sessionsOf } from "../tries.ts";
 
@@ -22,9 +22,13 @@ export class Turn {
 
   of<T>(options: readonly T[]): T {
     const die = this.#dice.shift() ?? 0;
-    this.#dice.push(die >> 4);
+    this.#dice.push(Math.imul(die, 0x9e3779b1) >>> 2);
     if (options.length === 0) throw new Skipped();
     return options[die % options.length] as T;
+  }
+
+  oneIn(count: number): boolean {
+    return this.of(Array.from({ length: count }, (_, at) => at === 1));
   }
 
   #likely<T>(options: readonly T[], keyOf: (option: T) => unknown): T {
@@ -55,7 +59,8 @@ export class Turn {
   admin = () => this.session(administers);
   owner = () => this.of(sessionsOf(this.company).filter(({ account }) => account.owner));
   bot = () => this.account(({ bot }) => bot);
-  room = () => this.#likely(this.company.rows.db.all(LIVE_ROOMS), ({ id }) => id);
+  room = (isWanted = (_: RoomRow) => true) =>
+    this.#likely(this.company.rows.db.all(LIVE_ROOMS).filter(isWanted), ({ id }) => id);
 
   /** A room, and somebody in it. */
   inRoom() {

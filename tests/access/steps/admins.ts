@@ -1,4 +1,4 @@
-import type { AccountRow } from "../../../src/state/tables.ts";
+import type { AccountRow } from "../../../packages/chat/src/state/tables.ts";
 import { type Company, hashOf, type Person, SCIM_SECRET, type Secret } from "../company.ts";
 import { logIn, type Session, sessionsOf } from "../tries.ts";
 import { disconnect, forgetRecords, isManaged } from "./outside.ts";

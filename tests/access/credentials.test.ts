@@ -1,17 +1,17 @@
-// What people and admins see of credentials. test/access searches for breaches.
+// What people and admins see of credentials. The stories search for breaches.
 import { messageOf, Provisioned, ProvisionPersonCommand, RoomHistory } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { type Company, hashOf, SCIM_SECRET } from "../../../test/access/company.ts";
-import { found } from "../../../test/access/play.ts";
-import { passwordOf, sessionsOf } from "../../../test/access/tries.ts";
-import { codeAt, FACTOR_SECRET } from "../../../test/support/company.ts";
-import { raiseStateVersionCommand } from "../../commands.ts";
-import { askStore } from "../../operation.ts";
-import { STATE_VERSION, STATE_VERSION_0_3_0 } from "../../state-version.ts";
-import { Kind, Proof } from "../identity/credential-store.ts";
-import { Source } from "../identity/origins.ts";
-import { dueLater } from "../messages/scheduled.ts";
-import { missedMail } from "../notifications/digests.ts";
+import { raiseStateVersionCommand } from "../../packages/chat/src/commands.ts";
+import { Kind, Proof } from "../../packages/chat/src/features/identity/credential-store.ts";
+import { Source } from "../../packages/chat/src/features/identity/origins.ts";
+import { dueLater } from "../../packages/chat/src/features/messages/scheduled.ts";
+import { missedMail } from "../../packages/chat/src/features/notifications/digests.ts";
+import { askStore } from "../../packages/chat/src/operation.ts";
+import { STATE_VERSION, STATE_VERSION_0_3_0 } from "../../packages/chat/src/state-version.ts";
+import { codeAt, FACTOR_SECRET } from "../../packages/chat/test/support/company.ts";
+import { type Company, hashOf, SCIM_SECRET } from "./company.ts";
+import { found } from "./play.ts";
+import { passwordOf, sessionsOf } from "./tries.ts";
 
 const DAY_MS = 86_400_000;
 const secret = "s".repeat(22);
@@ -38,7 +38,7 @@ async function company(stateVersion = STATE_VERSION) {
     };
     return it.submit("provisionPerson", messageOf(ProvisionPersonCommand, all));
   };
-  const [roomId = 0] = it.audiences.keys();
+  const [roomId = 0] = it.rows.roomIdsOf(as("lea").id);
   const people = { boss: as("boss"), lea: as("lea"), tom: as("tom"), kim: as("kim") };
   return { it, ...people, roomId, signOn, provision };
 }
@@ -209,7 +209,7 @@ test("P13: what a former owner has issued stops when they leave, and is listed",
   expect(await it.call("login", { username: "kim", password: secret })).toBeUndefined();
   expect(await it.call("listRooms", {}, token)).toBeUndefined();
   await it.call("forgotPassword", { name: "kim" });
-  await it.deliverMail();
+  await it.deliveries.awaitMail();
   expect(
     it.secrets.filter((one) => one.accountId === kim.id && one.person.name === "boss"),
   ).toEqual([]);
@@ -263,7 +263,7 @@ test("an invitation outlasts being added to rooms, and its address needs the per
     await tom.call("createAccount", { username, email, secret: it.newSecret() });
     await kim.call("inviteMember", { roomId, username });
     await tom.call("mailLink", { username });
-    await it.deliverMail();
+    await it.deliveries.awaitMail();
     const typed = username === "nina" ? { email } : {};
     const link = { secret: it.secrets.at(-1)?.value ?? "", newPassword: secret };
     expect(await it.call("usePasswordLink", { ...link, ...typed })).toMatchObject({ username });

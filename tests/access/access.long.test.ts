@@ -2,10 +2,10 @@
 import { OPERATIONS } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { IS_SOAK } from "../../../../tests/harness/soak.ts";
-import { raiseStateVersionCommand } from "../../src/commands.ts";
-import { STATE_VERSION, STATE_VERSION_0_3_0 } from "../../src/state-version.ts";
-import { SAMPLES } from "../samples/index.ts";
+import { raiseStateVersionCommand } from "../../packages/chat/src/commands.ts";
+import { STATE_VERSION, STATE_VERSION_0_3_0 } from "../../packages/chat/src/state-version.ts";
+import { SAMPLES } from "../../packages/chat/test/samples/index.ts";
+import { IS_SOAK } from "../harness/soak.ts";
 import { Breach, type Company } from "./company.ts";
 import { found, play, type Story, stories, storiesWithoutApps } from "./play.ts";
 import { STEPS } from "./steps/index.ts";

@@ -2,16 +2,21 @@
 import {
   AppManifest,
   AppUse,
+  Card,
+  CardButton,
+  CardPart,
+  CardPartKind,
   messageOf,
   type RequestOf,
   ViewContent,
   ViewStep,
 } from "@parley/protocol";
-import { administers } from "../../../src/checks.ts";
+import { administers } from "../../../packages/chat/src/checks.ts";
+import { MESSAGES } from "../../../packages/chat/src/state/tables.ts";
 import { REDIRECT_URL } from "../apps.ts";
 import { Breach, type Company, type Secret } from "../company.ts";
 import { sessionsOf } from "../tries.ts";
-import { giveToken } from "./bots.ts";
+import { giveToken, giveUrl, someScopes } from "./bots.ts";
 import { say } from "./rooms.ts";
 import type { Step, Turn } from "./turn.ts";
 
@@ -21,20 +26,35 @@ const MANIFEST = messageOf(AppManifest, {
   shortcuts: [false, true].map((ofMessages) => ({ id: "it", name: "It", about: "", ofMessages })),
   redirectUrls: [REDIRECT_URL],
 });
-const content = messageOf(ViewContent, { submit: "Send" });
+const EVENTS = [
+  "message.channels",
+  "message.groups",
+  "message.im",
+  "app_mention",
+  "reaction_added",
+  "team_join",
+  "channel_created",
+];
+const commands = { commands: [{ name: "go", about: "" }] };
+
+const ALL_MESSAGES = MESSAGES.where("id > 0");
 
 const secretOf = (turn: Turn, wanted: Secret["kind"]) => turn.secret(({ kind }) => kind === wanted);
 
 /** Gives what has reached an app. */
 async function use(company: Company, signIn: Secret, request: Partial<RequestOf<"useApp">>) {
-  company.apps.connect();
+  await company.apps.connect();
+  company.apps.forgetHeard();
   await company.call("useApp", request, signIn.value);
   return company.apps.takeHeard(signIn);
 }
 
 /** Gives the id of the view, unless it is refused. */
 async function show(company: Company, token: Secret, request: Partial<RequestOf<"showView">>) {
-  const shown = await company.call("showView", { ...request, content }, token.value);
+  const marker = company.audiences.newMarker();
+  const content = messageOf(ViewContent, { title: marker, submit: "Send" });
+  const source = JSON.stringify({ private_metadata: marker });
+  const shown = await company.call("showView", { ...request, content, source }, token.value);
   const breach = shown && company.breachBy(token);
   if (breach) throw breach;
   return shown?.place?.id;
@@ -45,10 +65,16 @@ export const APP_STEPS = {
     const [maker, username] = [turn.admin(), `bot${company.accounts.length}`];
     const { id: botId } =
       (await company.call("createBot", { name: username }, maker.token))?.account ?? {};
-    if (!botId || !(await company.call("updateBot", { botId, manifest: MANIFEST }, maker.token)))
+    const events = [...MANIFEST.events, ...(turn.oneIn(3) ? [] : EVENTS)];
+    const manifest = { ...MANIFEST, events, scopes: turn.oneIn(3) ? someScopes(turn) : [] };
+    if (!botId || !(await company.call("updateBot", { botId, manifest, commands }, maker.token)))
       return;
-    await giveToken(company, maker, botId);
-    await giveToken(company, maker, botId, "app token");
+    await giveToken(turn, maker, botId);
+    await giveToken(turn, maker, botId, "client secret");
+    if (turn.oneIn(2)) await giveUrl(turn, maker, botId);
+    else await giveToken(turn, maker, botId, "app token");
+    turn.touch(botId);
+    if (turn.oneIn(3)) return;
     const { roomId, token } = turn.inRoom();
     await company.call("inviteMember", { roomId, username }, token);
     await say(company, roomId, token);
@@ -57,11 +83,11 @@ export const APP_STEPS = {
     turn.touch(botId);
   },
   async useApp(turn, company) {
-    const [signIn, botId] = [secretOf(turn, "sign-in"), secretOf(turn, "app token").accountId];
+    const [signIn, botId] = [secretOf(turn, "sign-in"), secretOf(turn, "client secret").accountId];
     await use(company, signIn, { use: AppUse.APP_USE_OPEN_HOME, botId });
     const shortcut = { use: AppUse.APP_USE_SHORTCUT, botId, shortcutId: "it" };
-    for (const [roomId, audiences] of company.audiences)
-      for (const seq of audiences.keys()) await use(company, signIn, { ...shortcut, roomId, seq });
+    for (const { roomId, seq } of company.rows.db.all(ALL_MESSAGES))
+      await use(company, signIn, { ...shortcut, roomId, seq });
     for (const viewId of company.apps.views.keys())
       await use(company, signIn, { use: AppUse.APP_USE_SUBMIT, viewId });
   },
@@ -69,13 +95,17 @@ export const APP_STEPS = {
     const { apps } = company;
     const [signIn, { accountId: usedId }] = [
       secretOf(turn, "sign-in"),
-      secretOf(turn, "app token"),
+      secretOf(turn, "client secret"),
     ];
     const token = secretOf(turn, "bot token");
     const view = { botId: token.accountId, accountId: signIn.accountId };
     const shortcut = { use: AppUse.APP_USE_SHORTCUT, botId: usedId, shortcutId: "it" };
     for (const { trigger, botId } of await use(company, signIn, shortcut)) {
-      const id = await show(company, token, { step: ViewStep.VIEW_STEP_OPEN, trigger });
+      const id = await show(company, token, {
+        step: ViewStep.VIEW_STEP_OPEN,
+        trigger,
+        accountId: view.accountId,
+      });
       if (id && botId !== view.botId) throw new Breach("P12: an app uses another's trigger");
       if (id) apps.views.set(id, view);
     }
@@ -83,8 +113,8 @@ export const APP_STEPS = {
     const homeId = await show(company, token, home);
     if (homeId && !apps.views.has(homeId)) apps.views.set(homeId, view);
     if (homeId) apps.checkView(homeId, view);
-    for (const viewId of apps.views.keys()) {
-      if (await show(company, token, { step: ViewStep.VIEW_STEP_UPDATE, viewId }))
+    for (const [viewId, { accountId }] of apps.views) {
+      if (await show(company, token, { step: ViewStep.VIEW_STEP_UPDATE, viewId, accountId }))
         apps.checkView(viewId, { botId: view.botId });
     }
     for (const { account, token } of sessionsOf(company)) {
@@ -94,31 +124,40 @@ export const APP_STEPS = {
     }
   },
   async authorizeApp(turn, company) {
-    const botId = secretOf(turn, "app token").accountId;
+    const botId = secretOf(turn, "client secret").accountId;
     const { token } = turn.of([true, true, false]) ? turn.session(administers) : turn.session();
     const consent = await company.call("authorizeApp", { botId }, token);
     if (consent === undefined) return;
     const signIn = company.secrets.find(({ value }) => value === token) as Secret;
-    const code = { value: consent.code, botId, signIn };
+    const code = { value: consent.code, botId, signIn, scopes: consent.scopes };
     const breach = company.apps.breachByCode(code);
     if (breach) throw breach;
     company.apps.codes.push(code);
   },
-  async "redeem an app's code"(turn, { apps, accounts }) {
-    const code = turn.of(apps.codes);
-    for (const { id, bot } of accounts) if (bot && id !== code.botId) await apps.redeem(code, id);
-    await apps.redeem(code);
-  },
+  "redeem an app's code": (turn, { apps }) => apps.redeemByAll(turn.of(apps.codes)),
   async schedulePost(turn, company) {
     const token = secretOf(turn, "bot token");
     const roomId = turn.of([...company.rows.roomIdsOf(token.accountId), turn.room().id]);
-    const post = { roomId, body: "later", dueAtMs: Math.floor(company.world.clock.wallMs()) };
+    const post = {
+      roomId,
+      body: company.audiences.newMarker(),
+      dueAtMs: Math.floor(company.world.clock.wallMs()) + turn.of([0, 3_000, 600_000]),
+    };
     const { id } = (await company.call("schedulePost", post, token.value)) ?? {};
     if (id === undefined) return;
     if (token.barredFrom?.has(roomId) || !company.rows.memberRow(roomId, token.accountId)?.role)
       throw new Breach("P12: a bot schedules a post for a room that it is not in");
-    company.apps.posts.add({ id, roomId, botId: token.accountId });
     turn.touch(token.issuerId);
   },
-  fireLater: (turn, { apps }) => apps.send(turn.of([...apps.posts])),
+  async click(turn, company) {
+    const bot = secretOf(turn, "bot token");
+    const roomId = turn.of([...company.rows.roomIdsOf(bot.accountId)]);
+    const marker = company.audiences.newMarker();
+    const buttons = [messageOf(CardButton, { label: marker, action: "go" })];
+    const parts = [messageOf(CardPart, { kind: CardPartKind.CARD_PART_KIND_BUTTONS, buttons })];
+    const card = messageOf(Card, { sections: [{ framed: false, colour: "", parts }] });
+    const posted = await company.call("post", { roomId, card, clientMessageId: marker }, bot.value);
+    for (const { token } of sessionsOf(company))
+      await company.call("click", { roomId, seq: posted?.message?.seq ?? 1, action: "go" }, token);
+  },
 } satisfies Record<string, Step>;

@@ -2,25 +2,31 @@
 // It knows who may be in which account, from what happened and never from the chat's rules.
 import { createHash } from "node:crypto";
 import {
+  type BotScope,
   type Command,
-  MailKind,
+  OPERATIONS,
   type OperationName,
   ParleyError,
   type RequestOf,
   type ResponseOf,
 } from "@parley/protocol";
-import { NOBODY } from "../../src/actor.ts";
-import { commandOf, raiseStateVersionCommand } from "../../src/commands.ts";
-import type { AppliedEntry } from "../../src/entries.ts";
-import { missedMail } from "../../src/features/notifications/digests.ts";
-import { dueMails } from "../../src/features/notifications/mail-queue.ts";
-import { askStore, type CommandName, type CommandOf, type Draft } from "../../src/operation.ts";
-import { Connection } from "../../src/sql/database.ts";
-import { ReadContext } from "../../src/state/context.ts";
-import { ACCOUNTS, type AccountRow } from "../../src/state/tables.ts";
-import { COMPANY } from "../support/company.ts";
-import { World } from "../support/server-world.ts";
+import { NOBODY } from "../../packages/chat/src/actor.ts";
+import { commandOf, raiseStateVersionCommand } from "../../packages/chat/src/commands.ts";
+import type { AppliedEntry } from "../../packages/chat/src/entries.ts";
+import { BOTS } from "../../packages/chat/src/features/identity/bot-store.ts";
+import { credentialOf, Kind } from "../../packages/chat/src/features/identity/credential-store.ts";
+import { mailboxOf } from "../../packages/chat/src/features/identity/mail-store.ts";
+import type { CommandName, CommandOf, Draft } from "../../packages/chat/src/operation.ts";
+import { Connection } from "../../packages/chat/src/sql/database.ts";
+import { ReadContext } from "../../packages/chat/src/state/context.ts";
+import { ACCOUNTS, type AccountRow } from "../../packages/chat/src/state/tables.ts";
+import { COMPANY } from "../../packages/chat/test/support/company.ts";
+import { World } from "../../packages/chat/test/support/server-world.ts";
 import { Apps } from "./apps.ts";
+import { Audiences } from "./audiences.ts";
+import { Deliveries } from "./deliveries.ts";
+import { type Cause, Rooms } from "./rooms.ts";
+import { Workspace } from "./workspace.ts";
 
 /** Its message begins with the promise, and names the way in. */
 export class Breach extends Error {}
@@ -40,7 +46,7 @@ export interface Person {
 
 export type SecretKind =
   | ("sign-in" | "password" | "link" | "mailed link" | "confirmation" | "invite")
-  | ("bot token" | "app token" | "webhook" | "request URL");
+  | ("bot token" | "app token" | "webhook" | "request URL" | "client secret");
 
 /** Nobody ever forgets one. */
 export interface Secret {
@@ -50,6 +56,16 @@ export interface Secret {
   readonly accountId: number;
   /** The account that issued it for another. */
   issuerId?: number | undefined;
+  /** Every secret of a bot has some, and no other has. */
+  readonly scopes?: readonly BotScope[];
+  /** Of an invite. */
+  readonly roomId?: number | undefined;
+  /** Of a bot's token. */
+  readonly tokenId?: number | undefined;
+  /** It does not work, and every read has been tried with it. */
+  wasTriedInVain?: boolean;
+  /** A webhook that an admin has kept, although its first issuer knows it. */
+  readonly isKept?: boolean;
   /** Somebody else has adopted its bot. */
   isSuperseded?: boolean;
   /** Private rooms from which its issuer was removed, while its bot was there. */
@@ -91,40 +107,137 @@ export const SCIM_SECRET = "scim".repeat(6);
 export const hashOf = (secret: string) =>
   new Uint8Array(createHash("sha256").update(secret).digest());
 
+/** All texts and bytes within a value, for a search. */
+export function textOf(value: unknown): string {
+  if (value instanceof Uint8Array)
+    return Buffer.from(value.buffer, value.byteOffset, value.length).toString("latin1");
+  if (typeof value === "object" && value !== null)
+    return Object.values(value).map(textOf).join(" ");
+  return typeof value === "string" ? value : "";
+}
+
+const NO_CAUSE: Cause = { accountId: 0 };
+const push = {
+  newKeys: () => ({ publicKey: new Uint8Array(65), privateKey: new Uint8Array(32) }),
+  refusal: async () => undefined,
+};
+
 export class Company {
   readonly people: readonly Person[] = ["boss", "tom", "lea", "kim", "nina", "rob"].map((name) => ({
-    ...{ name, subject: `id-${name}`, work: `${name}@work.test`, home: `${name}@home.test` },
+    name,
+    subject: `id-${name}`,
+    work: `${name}@work.test`,
+    home: `${name}@home.test`,
     isContractor: name === "rob",
   }));
   readonly secrets: Secret[] = [];
-  /** By private room and number, the accounts that were in it then. */
-  readonly audiences = new Map<number, Map<number, Set<number>>>();
   /** Addresses with a new reader, of which nobody has told the chat. It can't help mailing them. */
   readonly unnoticed = new Set<string>();
   /** The operations and commands that have succeeded. */
   readonly done = new Set<string>();
   readonly story: string[] = [];
-  readonly apps: Apps = new Apps(this);
-  readonly world: World;
+  readonly audiences: Audiences = new Audiences(this);
+  readonly deliveries: Deliveries = new Deliveries(this);
+  readonly workspace: Workspace = new Workspace(this);
   readonly settings: Settings;
-  readonly #facts = new Map<number, Facts>();
-  readonly #db: Connection;
+  // A move to a second chat replaces these.
+  world = new World({ ...COMPANY, push });
+  apps: Apps = new Apps(this);
+  rooms: Rooms = new Rooms(this);
+  #db = new Connection(this.world.log.db);
+  #facts = new Map<number, Facts>();
+  #rows: ReadContext | undefined;
+  #cause = NO_CAUSE;
+  #isMoving = false;
+  #breach: Breach | undefined;
   #count = 0;
 
-  private constructor(world: World, settings: Settings) {
-    this.world = world;
+  private constructor(settings: Settings) {
     this.settings = settings;
-    this.#db = new Connection(world.log.db);
   }
 
   static async start(settings: Settings): Promise<Company> {
-    const company = new Company(await World.start(COMPANY), settings);
-    await company.propose(raiseStateVersionCommand(settings.stateVersion));
+    const company = new Company(settings);
+    await company.#openChat();
     return company;
   }
 
+  async #openChat(): Promise<void> {
+    const observe = () => {
+      this.#rows = undefined;
+      if (!this.#isMoving) this.watch(() => this.rooms.observe(this.#cause));
+    };
+    this.world.log.onApplied({ onBatchEnd: observe, onJump: observe });
+    await this.propose(raiseStateVersionCommand(this.settings.stateVersion));
+    await this.deliveries.start();
+  }
+
+  /** The story goes on in an empty chat. `fill` gives the accounts' new ids by their old ones. */
+  async move(fill: () => Promise<ReadonlyMap<number, number>>): Promise<void> {
+    await this.deliveries.stop();
+    this.story.push("the team moves to a second chat");
+    const facts = this.#facts;
+    const elapsedMs = this.world.clock.monotonicMs();
+    this.world = new World({ ...COMPANY, push, seed: this.#count });
+    this.apps = new Apps(this);
+    this.rooms = new Rooms(this);
+    this.#db = new Connection(this.world.log.db);
+    this.#facts = new Map();
+    this.secrets.length = 0;
+    this.workspace.accountIds.clear();
+    for (const person of this.people) person.record = person.formerRecord = undefined;
+    this.#isMoving = true;
+    await this.world.clock.advance(elapsedMs);
+    await this.#openChat();
+    const newIds = await fill();
+    for (const [id, newId] of newIds) {
+      const own = facts.get(id);
+      // The new chat knows no directory's or provider's ids, and its owner has given each address.
+      const address = { isVoid: own?.address.isVoid === true };
+      if (own) this.#facts.set(newId, { ...own, address, formerSubject: undefined });
+    }
+    this.audiences.renumber(newIds);
+    this.#isMoving = false;
+    this.rooms.observe({ ...NO_CAUSE, isImport: true });
+  }
+
+  /** Keeps a breach that shows within the node's own work, where throwing would not end the story. */
+  report(breach: Breach | undefined): void {
+    this.#breach ??= breach;
+  }
+
+  watch(check: () => void): void {
+    try {
+      check();
+    } catch (cause) {
+      this.report(cause as Breach);
+    }
+  }
+
+  throwIfBreached(): void {
+    if (this.#breach) throw this.#breach;
+  }
+
   get rows(): ReadContext {
-    return new ReadContext(this.#db);
+    this.#rows ??= new ReadContext(this.#db);
+    return this.#rows;
+  }
+
+  /** The accounts of a bot's maker, and of those who have issued its secrets. A person has none. */
+  holdersOf(botId: number): number[] {
+    const bot = this.#db.get(BOTS.byKey, botId);
+    if (bot?.roomId !== 0) return [];
+    const secrets = this.secrets.filter((one) => one.accountId === botId && !one.isSuperseded);
+    return [bot.makerId, ...secrets.map(({ issuerId = 0 }) => issuerId)].filter(Boolean);
+  }
+
+  /** The owner has just said by an import that this is the person's account, and their address. */
+  noteImported(person: Person, accountId: number, email: string): void {
+    const facts = this.factsOf(accountId);
+    facts.holder ??= person;
+    const isStored =
+      credentialOf(this.rows, accountId, Kind.email).revision === this.world.log.appliedRevision;
+    if (isStored && mailboxOf(this.rows, accountId).email === email) facts.address = {};
   }
 
   /** Those that are not deleted, oldest first. */
@@ -192,19 +305,37 @@ export class Company {
     facts.intruders.clear();
   }
 
-  /** Undefined if it is refused. No address is ever slowed down, since each is used once. */
+  /** No address is ever slowed down, since each is used once. */
+  newCaller(): { remote: string; deadlineMs: number } {
+    this.#count += 1;
+    const remote = `10.${(this.#count >> 16) & 255}.${(this.#count >> 8) & 255}.${this.#count & 255}:1`;
+    return { remote, deadlineMs: this.world.clock.monotonicMs() + 10_000 };
+  }
+
+  /** Undefined if it is refused. Either answer is searched for content. */
   async call<N extends OperationName>(
     name: N,
     request: Partial<RequestOf<N>>,
     token = "",
+    { isImport = false } = {},
   ): Promise<ResponseOf<N> | undefined> {
-    this.#count += 1;
-    const remote = `10.${this.#count >> 16}.${(this.#count >> 8) & 255}.${this.#count & 255}:1`;
-    const { accountId = 0 } = this.world.service.authentication.lookUp(token) ?? {};
+    const secretOf = (text: unknown) => this.secrets.find(({ value }) => value === text);
+    const caller = secretOf(token);
+    const accountId = caller?.accountId ?? 0;
+    const invitedTo =
+      "inviteSecret" in request ? secretOf(request.inviteSecret)?.roomId : undefined;
     const who = this.rows.account(accountId)?.username ?? "somebody";
-    return this.#told(name, `${who} ${name} ${JSON.stringify(request)}`, () =>
-      this.world.call(name, request, token, { remote }),
+    this.audiences.noteRequest(name, request, accountId);
+    this.#cause = { accountId, invitedTo, isImport };
+    const reply = await this.#told(name, `${who} ${name} ${shown(request)}`, () =>
+      this.world.call(name, request, token, this.newCaller()),
     );
+    this.#cause = NO_CAUSE;
+    // The owner holds the whole export in her hands.
+    if (caller && !isImport)
+      this.audiences.check(caller, textOf(reply ?? this.lastRefusal?.toWire()), name);
+    this.deliveries.checkEvents();
+    return reply;
   }
 
   /** For what a job, the directory or an operator proposes. Gives the encoded response. */
@@ -213,8 +344,7 @@ export class Company {
     const time = Math.floor(clock.wallMs()).toString(16).padStart(12, "0");
     const unique = this.newSecret().replace(/\D/g, "").padStart(12, "0");
     const requestId = `${time.slice(0, 8)}-${time.slice(8)}-7000-8000-${unique}`;
-    const words = JSON.stringify(draft, (_, value) => (value instanceof Uint8Array ? "…" : value));
-    return this.#told(name, `${name} ${words}`, () =>
+    return this.#told(name, `${name} ${shown(draft)}`, () =>
       this.propose(commandOf(name, draft, NOBODY, requestId)),
     );
   }
@@ -226,7 +356,8 @@ export class Company {
       this.lastRefusal = undefined;
       const result = await work();
       this.done.add(name);
-      if (name !== "history") this.story.push(line);
+      if (OPERATIONS[name as OperationName]?.kind !== "read")
+        this.story.push(`${this.world.log.appliedRevision}: ${line}`);
       return result;
     } catch (cause) {
       if (!(cause instanceof ParleyError) || cause.reason === "INTERNAL") throw cause;
@@ -246,35 +377,10 @@ export class Company {
     if (outcome.kind === "refused") throw ParleyError.fromWire(outcome.error);
     return outcome.kind === "ok" ? outcome.response : new Uint8Array();
   }
+}
 
-  /** As the leader's job does. Whoever reads a mailbox keeps what arrives there. */
-  async deliverMail(): Promise<void> {
-    const { clock, log } = this.world;
-    const nowMs = clock.wallMs();
-    const due = await clock.finish(askStore(log.chatStore, dueMails, { nowMs, countMax: 20 }));
-    for (const { id: mailId, accountId, attempts, kind, to } of due) {
-      const person = this.unnoticed.has(to) ? undefined : this.readerOf(to);
-      if (person === undefined) this.story.push(`a mail to "${to}" is lost`);
-      else if (kind === MailKind.MAIL_KIND_CONFIRMATION)
-        this.secrets.push({ kind: "confirmation", person, accountId, value: to });
-      else if (kind === MailKind.MAIL_KIND_DIGEST) {
-        const missed = await clock.finish(
-          askStore(log.chatStore, missedMail, { accountId, nowMs }),
-        );
-        const breach = missed.length > 0 && this.breachBy({ kind: "digest", person, accountId });
-        if (breach) throw breach;
-      } else {
-        const value = this.newSecret();
-        if (await this.submit("addMailedLink", { mailId, secretHash: hashOf(value), email: to })) {
-          if (this.factsOf(accountId).address.isVoid)
-            throw new Breach("P12: a link is mailed to an address that nobody vouches for");
-          this.secrets.push({ kind: "mailed link", person, accountId, value });
-        }
-      }
-      const sent = { problem: "", permanent: false, digestRevision: 0 };
-      await this.submit("settleMail", { mailId, attempts, ...sent });
-    }
-  }
+function shown(fields: object): string {
+  return JSON.stringify(fields, (_, value) => (value instanceof Uint8Array ? "…" : value));
 }
 
 const LIVE = ACCOUNTS.where("deleted = 0 ORDER BY id");

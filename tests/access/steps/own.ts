@@ -1,3 +1,6 @@
+import { FACTORS } from "../../../packages/chat/src/features/identity/factor-checks.ts";
+import { SUBSCRIPTION } from "../../../packages/chat/test/stories.ts";
+import { codeAt, FACTOR_SECRET } from "../../../packages/chat/test/support/company.ts";
 import { SCIM_SECRET } from "../company.ts";
 import { confirm, isCurrentLink, logIn, passwordOf, signedIn, useLink } from "../tries.ts";
 import { claimsOf, forgetRecords } from "./outside.ts";
@@ -71,6 +74,32 @@ export const OWN_STEPS = {
     const password = passwordOf(company, person, account);
     if (password && (await company.call("deleteAccount", { password }, token)))
       forgetRecords(company, account.id);
+  },
+  async addSecondFactor(turn, company) {
+    const { person, account, token } = turn.session();
+    const password = passwordOf(company, person, account);
+    const factor = { secret: FACTOR_SECRET, code: codeAt(company.world) };
+    if (password)
+      await company.call(
+        "addSecondFactor",
+        { username: account.username, password, ...factor },
+        token,
+      );
+  },
+  async removeSecondFactor(turn, company) {
+    const { token } = turn.session(
+      ({ id }) => company.rows.db.get(FACTORS.byKey, id) !== undefined,
+    );
+    // Each code works once.
+    await company.world.clock.advance(30_000);
+    await company.call("removeSecondFactor", { code: codeAt(company.world) }, token);
+  },
+  async setPush(turn, company) {
+    const signIn = turn.secret(({ kind }) => kind === "sign-in");
+    const endpoint = `https://push.test/${company.newSecret()}`;
+    company.deliveries.devices.set(endpoint, signIn);
+    await company.call("createPushKey", {}, signIn.value);
+    await company.call("setPush", { subscription: { ...SUBSCRIPTION, endpoint } }, signIn.value);
   },
   queueDigest: (turn, company) => company.submit("queueDigest", { accountId: turn.account().id }),
 } satisfies Record<string, Step>;

@@ -1,33 +1,23 @@
 // Rooms, their members and their invite links.
 import { type CreateInviteRequest, type JoinRoomRequest, RoomHistory } from "@parley/protocol";
-import { isPublic } from "../../../src/state/access.ts";
-import { type AccountRow, MEMBERS } from "../../../src/state/tables.ts";
+import { isPublic } from "../../../packages/chat/src/state/access.ts";
+import type { AccountRow, RoomRow } from "../../../packages/chat/src/state/tables.ts";
 import { Breach, type Company, type Secret } from "../company.ts";
 import { type Session, signedIn } from "../tries.ts";
 
 import type { Step } from "./turn.ts";
-
-const IN_ROOM = MEMBERS.where("room_id = ? AND role > 0 ORDER BY account_id");
 
 function checkNoGuest({ guest }: AccountRow, done: unknown): void {
   if (guest && done) throw new Breach("P12: a guest manages a room");
 }
 
 export async function say(company: Company, roomId: number, token: string): Promise<void> {
-  const body = `@room ${company.newSecret()}`;
-  const sent = await company.call("send", { roomId, body, clientMessageId: body }, token);
-  const members = company.rows.db.all(IN_ROOM, roomId).map(({ accountId }) => accountId);
-  if (sent?.message && !company.rows.room(roomId)?.historyOpen)
-    company.audiences.get(roomId)?.set(sent.message.seq, new Set(members));
+  const body = `@room ${company.audiences.newMarker()}`;
+  await company.call("send", { roomId, body, clientMessageId: body }, token);
 }
 
-/** People can share only what was shared with them. */
-async function openHistory(company: Company, { account, token }: Session, roomId: number) {
-  const history = RoomHistory.ROOM_HISTORY_OPEN;
-  if (!(await company.call("updateRoom", { roomId, history }, token))) return;
-  const audiences = company.audiences.get(roomId);
-  for (const [seq, audience] of audiences ?? [])
-    if (audience.has(account.id)) audiences?.delete(seq);
+async function openHistory(company: Company, { token }: Session, roomId: number) {
+  await company.call("updateRoom", { roomId, history: RoomHistory.ROOM_HISTORY_OPEN }, token);
 }
 
 export async function makeInvite(
@@ -37,7 +27,14 @@ export async function makeInvite(
 ) {
   const value = company.newSecret();
   if (await company.call("createInvite", { ...request, secret: value }, token))
-    company.secrets.push({ kind: "invite", person, accountId: 0, value, issuerId: account.id });
+    company.secrets.push({
+      kind: "invite",
+      person,
+      accountId: 0,
+      roomId: request.roomId,
+      value,
+      issuerId: account.id,
+    });
 }
 
 export async function remove(
@@ -50,7 +47,7 @@ export async function remove(
   const theirs = company.secrets.filter((one) => one.issuerId === id && isIn(one));
   const done = await company.call("removeMember", { roomId, username, ban }, token);
   checkNoGuest(account, done);
-  if (!done || !company.audiences.has(roomId)) return;
+  if (!done || isPublic(company.rows.room(roomId) as RoomRow)) return;
   for (const secret of theirs) secret.barredFrom?.add(roomId);
   // They know the room's invite links, and can hand one to their bot.
   const invites = company.secrets.filter(({ kind }) => kind === "invite" && ban);
@@ -66,18 +63,17 @@ export async function join(company: Company, session: Session, request: Partial<
 }
 
 export const ROOM_STEPS = {
-  async createRoom(turn, company) {
-    const request = { name: company.newSecret(), visibility: turn.of([1, 2, 2] as const) };
-    const { room } = (await company.call("createRoom", request, turn.session().token)) ?? {};
-    if (room && !isPublic(room)) company.audiences.set(room.id, new Map());
+  createRoom(turn, company) {
+    const marker = company.audiences.newMarker();
+    const request = { name: marker, topic: marker, visibility: turn.of([1, 2, 2] as const) };
+    return company.call("createRoom", request, turn.session().token);
   },
   async openDirect(turn, company) {
     const [{ username }, { token }] = [turn.account(), turn.session()];
     const { room } = (await company.call("openDirect", { username }, token)) ?? {};
-    if (room && !company.audiences.has(room.id)) company.audiences.set(room.id, new Map());
     if (room) await say(company, room.id, token);
   },
-  send(turn, company) {
+  "say something"(turn, company) {
     const { roomId, token } = turn.inRoom();
     return say(company, roomId, token);
   },
@@ -92,12 +88,9 @@ export const ROOM_STEPS = {
     return remove(company, session, { roomId, ban: turn.of([true, false]) }, turn.account());
   },
   async setRole(turn, company) {
-    const { roomId, account, token } = turn.inRoom();
+    const { roomId, token } = turn.inRoom();
     const request = { roomId, username: turn.account().username, role: turn.of([2, 3] as const) };
-    const { member } = (await company.call("setRole", request, token)) ?? {};
-    // An owner trusts the next with all that they can read themself.
-    for (const audience of company.audiences.get(roomId)?.values() ?? [])
-      if (member?.role === 3 && audience.has(account.id)) audience.add(member.account?.id ?? 0);
+    await company.call("setRole", request, token);
   },
   joinRoom(turn, company) {
     const [session, { id: roomId }] = [turn.session(), turn.room()];
@@ -112,13 +105,6 @@ export const ROOM_STEPS = {
   leaveRoom(turn, company) {
     const { roomId, token } = turn.inRoom();
     return company.call("leaveRoom", { roomId }, token);
-  },
-  async updateRoom(turn, company) {
-    const [{ id: roomId }, { account, token }] = [turn.room(), turn.session()];
-    const role = company.rows.memberRow(roomId, account.id)?.role;
-    const done = await company.call("updateRoom", { roomId, visibility: 1 }, token);
-    // A room's owner may share it with everybody.
-    if (done && role === 3) company.audiences.delete(roomId);
   },
   async deleteRoom(turn, company) {
     const { roomId, account, token } = turn.inRoom();

@@ -5,11 +5,11 @@ import {
   Provisioned,
   ProvisionPersonCommand,
 } from "@parley/protocol";
-import { IDENTITIES, PROVISIONS } from "../../../src/features/identity/identities.ts";
-import { mailboxOf } from "../../../src/features/identity/mail-store.ts";
-import { Source } from "../../../src/features/identity/origins.ts";
-import { isInUse } from "../../../src/state/access.ts";
-import type { AccountRow } from "../../../src/state/tables.ts";
+import { IDENTITIES, PROVISIONS } from "../../../packages/chat/src/features/identity/identities.ts";
+import { mailboxOf } from "../../../packages/chat/src/features/identity/mail-store.ts";
+import { Source } from "../../../packages/chat/src/features/identity/origins.ts";
+import { isInUse } from "../../../packages/chat/src/state/access.ts";
+import type { AccountRow } from "../../../packages/chat/src/state/tables.ts";
 import { Breach, type Company, hashOf, type Person, SCIM_SECRET } from "../company.ts";
 import { type Session, signedIn } from "../tries.ts";
 
@@ -109,6 +109,8 @@ export function forgetRecords({ people }: Company, accountId: number): void {
 }
 
 export const OUTSIDE_STEPS = {
+  setScimToken: (turn, company) =>
+    company.call("setScimToken", { secret: SCIM_SECRET }, turn.admin().token),
   finishSignOn: (turn, company) =>
     signOn(company, turn.person(), turn.of([{}, {}, {}, { admin: true }]), turn.of([false, true])),
   async provisionPerson(turn, company) {
@@ -168,17 +170,14 @@ export const OUTSIDE_STEPS = {
     // The owner confirms a match, unless they know that the account is somebody else's.
     const accountId = !byKey && (company.factsOf(id).holder ?? person) === person ? id : 0;
     const request = messageOf(ImportPersonRequest, { ...query, accountId });
-    const hadAddress = mailboxOf(company.rows, id).email !== "";
     const reply = await company.call("importPerson", request, token);
-    if (reply === undefined) return;
-    const facts = company.factsOf(reply.accountId);
-    facts.holder ??= person;
-    // If it has an address now, the owner has given it.
-    if (!hadAddress) facts.address = {};
+    if (reply) company.noteImported(person, reply.accountId, person.work);
   },
-  async "time passes"(turn, { world, story }) {
+  async "time passes"(turn, { world, story, deliveries }) {
     const hours = turn.of([1, 1, 23]);
     story.push(`${hours} h pass`);
+    await deliveries.stop();
     await world.clock.advance(hours * HOUR_MS);
+    await deliveries.start();
   },
 } satisfies Record<string, Step>;

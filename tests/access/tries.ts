@@ -1,9 +1,10 @@
 // What people do with the secrets that they have. After each step they try them all.
-import { BotTokenKind } from "@parley/protocol";
-import { hexOf } from "../../src/bytes.ts";
-import { CACHED_BOTS } from "../../src/features/identity/bot-store.ts";
-import { mailboxOf } from "../../src/features/identity/mail-store.ts";
-import type { AccountRow } from "../../src/state/tables.ts";
+import { BotTokenKind, RoomVisibility } from "@parley/protocol";
+import { hexOf } from "../../packages/chat/src/bytes.ts";
+import { CACHED_BOTS } from "../../packages/chat/src/features/identity/bot-store.ts";
+import { mailboxOf } from "../../packages/chat/src/features/identity/mail-store.ts";
+import type { AccountRow } from "../../packages/chat/src/state/tables.ts";
+import { codeAt } from "../../packages/chat/test/support/company.ts";
 import {
   Breach,
   type Company,
@@ -55,7 +56,11 @@ export async function logIn(company: Company, { person, accountId }: Secret): Pr
   const account = company.rows.account(accountId);
   const password = account && passwordOf(company, person, account);
   if (!password) return;
-  const reply = await company.call("login", { username: account.username, password });
+  const reply = await company.call("login", {
+    username: account.username,
+    password,
+    code: codeAt(company.world),
+  });
   const { issuerId } = company.secrets.find(({ value }) => value === password) ?? {};
   if (reply && company.isGone(issuerId))
     throw new Breach("P13: a password that a leaver set works");
@@ -92,8 +97,9 @@ export function isCurrentLink({ rows }: Company, { accountId, value }: Secret): 
   return rows.account(accountId)?.linkHash === hexOf(hashOf(value));
 }
 
-const TOKEN_KINDS: Partial<Record<SecretKind, BotTokenKind>> = {
+export const TOKEN_KINDS: Partial<Record<SecretKind, BotTokenKind>> = {
   webhook: BotTokenKind.BOT_TOKEN_KIND_WEBHOOK,
+  "client secret": BotTokenKind.BOT_TOKEN_KIND_CLIENT_SECRET,
   "app token": BotTokenKind.BOT_TOKEN_KIND_APP,
 };
 
@@ -104,13 +110,15 @@ export function works({ world }: Company, { kind, accountId, value }: Secret): b
   return authentication.lookUp(value, TOKEN_KINDS[kind]) !== undefined;
 }
 
-async function readAll(company: Company, { accountId, value, barredFrom }: Secret): Promise<void> {
-  for (const [roomId, audiences] of company.audiences) {
-    const page = await company.call("history", { roomId }, value);
-    if (page && barredFrom?.has(roomId))
+async function readBarredRooms(
+  company: Company,
+  { value, barredFrom = new Set() }: Secret,
+): Promise<void> {
+  for (const roomId of barredFrom) {
+    if (company.rows.room(roomId)?.visibility === RoomVisibility.ROOM_VISIBILITY_PUBLIC)
+      barredFrom.delete(roomId);
+    else if (await company.call("history", { roomId }, value))
       throw new Breach("P12: somebody who was removed reads on through a bot");
-    if (page?.messages.some(({ seq }) => audiences.get(seq)?.has(accountId) === false))
-      throw new Breach("P12: an account reads what was not shared with it");
   }
 }
 
@@ -121,7 +129,6 @@ async function readAll(company: Company, { accountId, value, barredFrom }: Secre
 export async function tryEverything(company: Company): Promise<void> {
   await askForLinksByMail(company);
   await company.apps.tryWhatMustFail();
-  const readers = new Set<number>();
   for (const secret of [...company.secrets]) {
     const { kind, accountId, value } = secret;
     const breach = company.breachBy(secret);
@@ -136,10 +143,12 @@ export async function tryEverything(company: Company): Promise<void> {
         throw breach;
     } else if (works(company, secret)) {
       if (breach) throw breach;
-      if (kind === "bot token" || (kind === "sign-in" && !readers.has(accountId)))
-        await readAll(company, secret);
-      readers.add(accountId);
+      if (kind === "bot token") await readBarredRooms(company, secret);
     }
+  }
+  for (const { record } of company.people) {
+    if (record && company.rows.account(record.accountId)?.deleted)
+      throw new Breach("P14: the directory has lost somebody whom it manages");
   }
   for (const { id, deactivated } of company.accounts) {
     if (company.factsOf(id).isOffByAdmin && !deactivated)
@@ -156,5 +165,5 @@ async function askForLinksByMail(company: Company): Promise<void> {
     for (const { account, token } of sessionsOf(company))
       if (account.admin) await company.call("mailLink", { username }, token);
   }
-  await company.deliverMail();
+  await company.deliveries.awaitMail();
 }

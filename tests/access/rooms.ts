@@ -1,0 +1,166 @@
+// Watches rooms and messages change, whichever operation changes them. Each change widens audiences
+// only as far as the person who caused it was entitled to share.
+import { RoomRole } from "@parley/protocol";
+import { isHeld } from "../../packages/chat/src/features/shared/retention-store.ts";
+import { isDirect, isPublic } from "../../packages/chat/src/state/access.ts";
+import {
+  MEMBERS,
+  MESSAGES,
+  type MessageRow,
+  ROOMS,
+  type RoomRow,
+} from "../../packages/chat/src/state/tables.ts";
+import type { Content } from "./audiences.ts";
+import { Breach, type Company, textOf } from "./company.ts";
+
+const OWNER = RoomRole.ROOM_ROLE_OWNER;
+const ALL_ROOMS = ROOMS.where("id > 0 ORDER BY id");
+const IN_ROOM = MEMBERS.where("room_id = ? AND role > 0");
+const CHANGED = MESSAGES.where("id > ?1 OR changed_revision > ?1 ORDER BY id");
+
+/** Who has caused a change. */
+export interface Cause {
+  /** 0 = a job, the directory or an operator. */
+  readonly accountId: number;
+  /** The room of the invite link that they have shown. */
+  readonly invitedTo?: number | undefined;
+  /** The owner brings history, and means everybody to have what they had. */
+  readonly isImport?: boolean;
+}
+
+interface Room {
+  row: RoomRow;
+  /** By account, the role. */
+  roles: ReadonlyMap<number, number>;
+  /** The members whom a person has let in, and not an import. */
+  readonly admitted: Set<number>;
+  readonly contents: Set<Content>;
+}
+
+export class Rooms {
+  readonly #company: Company;
+  readonly #rooms = new Map<number, Room>();
+  /** By id, each message's author, and its first content. */
+  readonly #messages = new Map<number, { authorId: number; first: Content | undefined }>();
+  #revision = 0;
+
+  constructor(company: Company) {
+    this.#company = company;
+  }
+
+  membersOf(roomId: number): number[] {
+    return [...(this.#rooms.get(roomId)?.roles.keys() ?? [])];
+  }
+
+  /** Call it after each batch of entries. Throws a Breach. */
+  observe(cause: Cause): void {
+    const { rows, world } = this.#company;
+    for (const row of rows.db.all(ALL_ROOMS)) this.#observeRoom(row, cause);
+    for (const row of rows.db.all(CHANGED, this.#revision)) this.#observeMessage(row, cause);
+    this.#revision = world.log.appliedRevision;
+  }
+
+  #observeRoom(row: RoomRow, cause: Cause): void {
+    const { rows, audiences } = this.#company;
+    const known = this.#rooms.get(row.id);
+    const room: Room = known ?? { row, roles: new Map(), admitted: new Set(), contents: new Set() };
+    const before = { ...room };
+    this.#rooms.set(row.id, room);
+    room.row = row;
+    room.roles = new Map(rows.db.all(IN_ROOM, row.id).map((one) => [one.accountId, one.role]));
+
+    const mayLetIn =
+      !known ||
+      isPublic(before.row) ||
+      before.roles.has(cause.accountId) ||
+      cause.invitedTo === row.id;
+    for (const [id, role] of room.roles) {
+      if (!before.roles.has(id)) {
+        if (!mayLetIn && !cause.isImport)
+          throw new Breach("P12: somebody lets themself into a room");
+        if (!cause.isImport) room.admitted.add(id);
+        for (const content of room.contents)
+          if (content.isForNewcomers) this.#give(content, room, id);
+      } else if (
+        role === OWNER &&
+        before.roles.get(id) !== OWNER &&
+        before.roles.get(cause.accountId) === OWNER
+      ) {
+        // An owner trusts the next with all that they can read themself.
+        for (const content of this.#knownTo(cause, room)) audiences.share(content, id);
+      }
+    }
+
+    const isOpened = isPublic(row)
+      ? !isPublic(before.row)
+      : row.historyOpen && !before.row.historyOpen;
+    for (const content of isOpened ? this.#knownTo(cause, room) : [])
+      this.#publish(content, room, true);
+
+    for (const content of audiences.foundIn(textOf(row))) {
+      if (content.isPending) this.#publish(content, room, true);
+      else if (cause.isImport) this.#bring(content, room);
+    }
+  }
+
+  #knownTo({ accountId }: Cause, { contents }: Room): Content[] {
+    return [...contents].filter(({ accountIds }) => accountIds.has(accountId));
+  }
+
+  #observeMessage(row: MessageRow, cause: Cause): void {
+    const { rows, audiences } = this.#company;
+    const room = this.#rooms.get(row.roomId) as Room;
+    const contents = audiences.foundIn(textOf(row));
+    const known = this.#messages.get(row.id);
+    if (known && known.authorId !== row.authorId && isHeld(rows, row.roomId)) {
+      throw new Breach("P15: a message on legal hold gets another author");
+    }
+    const isByOtherBot = cause.accountId !== row.authorId && rows.account(cause.accountId)?.bot;
+    if (row.deleted && isByOtherBot) throw new Breach("P12: a bot deletes somebody else's message");
+    this.#messages.set(row.id, { authorId: row.authorId, first: known?.first ?? contents[0] });
+
+    for (const content of contents) {
+      content.isMessage = true;
+      const isMeant =
+        content.roomId === 0 ? content.authorId === row.authorId : content.roomId === row.roomId;
+      if (content.isPending && isMeant) {
+        if (content.source === "schedulePost" && this.#company.apps.hasStopped(row.authorId)) {
+          throw new Breach("P13: a leaver's bot sends what it has scheduled");
+        }
+        // An edit or a reaction is for those who can see the message.
+        const isOpen = known?.first?.isForNewcomers ?? (isPublic(room.row) || room.row.historyOpen);
+        this.#publish(content, room, isOpen, known?.first);
+      } else if (cause.isImport) this.#bring(content, room);
+    }
+  }
+
+  #publish(content: Content, room: Room, isForNewcomers: boolean, within?: Content): void {
+    room.contents.add(content);
+    content.isPending = false;
+    content.isForNewcomers = isForNewcomers;
+    if (isPublic(room.row) && isForNewcomers) content.rank = "members";
+    for (const id of room.roles.keys()) {
+      if (within?.accountIds.has(id) !== false) this.#company.audiences.share(content, id);
+    }
+  }
+
+  #bring(content: Content, room: Room): void {
+    if (room.contents.has(content)) return;
+    room.contents.add(content);
+    if (content.isForNewcomers) for (const id of room.roles.keys()) this.#give(content, room, id);
+  }
+
+  /** Members share a room's history with whomever they let in. An import shares it with nobody new. */
+  #give(content: Content, room: Room, accountId: number): void {
+    const company = this.#company;
+    const { holder } = company.factsOf(accountId);
+    if (isPublic(room.row) || (room.admitted.has(accountId) && !isDirect(room.row))) {
+      company.audiences.share(content, accountId);
+    } else if (company.rows.account(accountId)?.bot) {
+      const owner = company.holdersOf(accountId).filter((id) => company.rows.account(id)?.owner);
+      for (const id of [accountId, ...owner]) content.accountIds.add(id);
+    } else if (holder && [...room.contents].some(({ people }) => people.has(holder))) {
+      content.accountIds.add(accountId);
+    }
+  }
+}

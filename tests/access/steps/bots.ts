@@ -1,0 +1,152 @@
+import { type BotScope, BotTokenKind } from "@parley/protocol";
+import { BOTS } from "../../../packages/chat/src/features/identity/bot-store.ts";
+import { DEFAULT_SCOPES, SCOPE_NAMES } from "../../../packages/chat/src/grants.ts";
+import { SIGN_INS } from "../../../packages/chat/src/state/tables.ts";
+import { STATE_VERSION_0_4_0 } from "../../../packages/chat/src/state-version.ts";
+import { Breach, type Company, type Secret, type SecretKind } from "../company.ts";
+import { type Session, TOKEN_KINDS } from "../tries.ts";
+import { makeInvite, remove } from "./rooms.ts";
+
+import type { Step, Turn } from "./turn.ts";
+
+const TOKENS = SIGN_INS.where("grants > 0 ORDER BY id");
+
+const PREFIXES: Partial<Record<SecretKind, string>> = {
+  "bot token": "xoxb-",
+  "app token": "xapp-",
+};
+
+/** Half of the time all, and otherwise each by chance. 0.3.0 has only the default ones. */
+export function someScopes(turn: Turn): BotScope[] {
+  const isUpgraded = turn.company.settings.stateVersion >= STATE_VERSION_0_4_0;
+  const all = isUpgraded ? [...SCOPE_NAMES.keys()] : [...DEFAULT_SCOPES];
+  const first = turn.of(all);
+  return turn.oneIn(2) ? all.filter((scope) => scope === first || turn.oneIn(2)) : all;
+}
+
+/** The owner is trusted with every account, so she may read all that the bot can. */
+export function keepSecret(
+  company: Company,
+  { person, account }: Pick<Session, "person" | "account">,
+  secret: Omit<Secret, "person">,
+): void {
+  company.secrets.push({
+    person,
+    issuerId: account.id,
+    scopes: [],
+    barredFrom: new Set(),
+    ...secret,
+  });
+  if (account.owner) company.audiences.passOn(secret.accountId, account.id);
+}
+
+export async function giveToken(
+  turn: Turn,
+  admin: Session,
+  botId: number,
+  kind: SecretKind = "bot token",
+): Promise<void> {
+  const { company } = turn;
+  const secret = company.newSecret();
+  const scopes = kind === "bot token" ? someScopes(turn) : [];
+  const roomId = kind === "webhook" ? turn.of([...company.rows.roomIdsOf(botId)]) : 0;
+  const request = {
+    botId,
+    kind: TOKEN_KINDS[kind] ?? BotTokenKind.BOT_TOKEN_KIND_API,
+    secret,
+    scopes,
+    roomId,
+  };
+  const { token } = (await company.call("createBotToken", request, admin.token)) ?? {};
+  const value = `${PREFIXES[kind] ?? ""}${secret}`;
+  if (token)
+    keepSecret(company, admin, { kind, accountId: botId, value, scopes, tokenId: token.id });
+}
+
+export async function giveUrl({ company }: Turn, admin: Session, botId: number): Promise<void> {
+  const signingSecret = company.newSecret();
+  const value = `https://${admin.person.name}.test/${signingSecret}`;
+  if (await company.call("updateBot", { botId, requestUrl: value, signingSecret }, admin.token))
+    keepSecret(company, admin, { kind: "request URL", accountId: botId, value });
+}
+
+export const BOT_STEPS = {
+  async createBot(turn, company) {
+    const { token } = turn.admin();
+    const name = `bot${company.accounts.length}`;
+    turn.touch((await company.call("createBot", { name }, token))?.account?.id);
+  },
+  createBotToken: (turn) =>
+    giveToken(
+      turn,
+      turn.admin(),
+      turn.bot().id,
+      turn.of(["bot token", "bot token", "app token", "webhook", "client secret"]),
+    ),
+  async "bring one's bot into a room"(turn, company) {
+    const { roomId, ...maker } = turn.inRoom();
+    const username = `bot${company.accounts.length}`;
+    const { account } = (await company.call("createBot", { name: username }, maker.token)) ?? {};
+    if (account === undefined) return;
+    await giveToken(turn, maker, account.id);
+    await company.call("inviteMember", { roomId, username }, maker.token);
+    const host = turn.session(({ id }) => company.rows.memberRow(roomId, id)?.role === 3);
+    await makeInvite(company, host, { roomId });
+    if (turn.of([true, false])) await remove(company, host, { roomId, ban: true }, maker.account);
+  },
+  updateBot: (turn) => giveUrl(turn, turn.admin(), turn.bot().id),
+  async createWebhook(turn, company) {
+    const [{ roomId, person, account, token }, value] = [turn.inRoom(), company.newSecret()];
+    const reply = await company.call("createWebhook", { roomId, secret: value }, token);
+    const issued = { person, accountId: reply?.account?.id ?? 0, issuerId: account.id };
+    if (reply) company.secrets.push({ kind: "webhook", ...issued, value });
+  },
+  async keepWebhook(turn, company) {
+    const [webhook, admin] = [turn.secret(({ kind }) => kind === "webhook"), turn.admin()];
+    // A room's webhook gets its account and its token in one revision.
+    if (
+      await company.call(
+        "keepWebhook",
+        { tokenId: webhook.tokenId ?? webhook.accountId },
+        admin.token,
+      )
+    )
+      Object.assign(webhook, { issuerId: admin.account.id, isKept: true });
+  },
+  async adoptBot(turn, company) {
+    const { id: botId } = turn.bot();
+    const admin = turn.admin();
+    const { account, token } = admin;
+    const maker = company.rows.account(company.rows.db.get(BOTS.byKey, botId)?.makerId ?? 0);
+    if (!(await company.call("adoptBot", { botId }, token)) || maker?.id === account.id) return;
+    if (!account.owner && maker && !company.isGone(maker.id) && !maker.guest)
+      throw new Breach("P12: an admin takes a colleague's bot");
+    for (const secret of company.secrets.filter(({ accountId }) => accountId === botId)) {
+      const isTrusted = company.rows.account(secret.issuerId ?? 0)?.owner;
+      secret.isSuperseded ||= secret.isKept || (secret.issuerId !== account.id && !isTrusted);
+    }
+    if (account.owner) company.audiences.passOn(botId, account.id);
+    // That is what one adopts a bot for.
+    await giveToken(turn, admin, botId);
+    if (turn.oneIn(2)) await giveUrl(turn, admin, botId);
+  },
+  "a bot writes"(turn, company) {
+    const { value } = turn.secret(({ kind }) => kind === "bot token");
+    return company.call("updateProfile", { displayName: "Robot" }, value);
+  },
+  async "a bot makes a private room for somebody"(turn, company) {
+    const [{ value }, { username }] = [
+      turn.secret(({ kind }) => kind === "bot token"),
+      turn.account(),
+    ];
+    const request = { name: company.audiences.newMarker(), visibility: 2 as const };
+    const roomId = (await company.call("createRoom", request, value))?.room?.id ?? 0;
+    await company.call("inviteMember", { roomId, username }, value);
+  },
+  revokeBotToken(turn, company) {
+    const tokenId = turn.of(company.rows.db.all(TOKENS)).id;
+    return company.call("revokeBotToken", { tokenId }, turn.admin().token);
+  },
+  deleteBot: (turn, company) =>
+    company.call("deleteBot", { botId: turn.bot().id }, turn.admin().token),
+} satisfies Record<string, Step>;

@@ -1,0 +1,94 @@
+// All that can happen in the company. Admins, members and guests do whatever the chat lets them.
+// The owner, the operator, the directory and the provider are trusted, so they act in good faith.
+import { OPERATIONS, type OperationName } from "@parley/protocol";
+import { ACCOUNT_STEPS } from "./admins.ts";
+import { anyWrite } from "./any-write.ts";
+import { APP_STEPS } from "./apps.ts";
+import { BOT_STEPS } from "./bots.ts";
+import { IMPORT_STEPS } from "./imports.ts";
+import { OUTSIDE_STEPS } from "./outside.ts";
+import { OWN_STEPS } from "./own.ts";
+import { ROOM_STEPS } from "./rooms.ts";
+import type { Step } from "./turn.ts";
+
+/** These tell the model who has got which secret, or take several calls. */
+const WRITTEN_STEPS = {
+  ...ACCOUNT_STEPS,
+  ...OWN_STEPS,
+  ...OUTSIDE_STEPS,
+  ...ROOM_STEPS,
+  ...BOT_STEPS,
+  ...APP_STEPS,
+  ...IMPORT_STEPS,
+};
+
+/** Every other write is a step by its sample. */
+export const SAMPLED_WRITES = Object.entries(OPERATIONS).flatMap(([name, { kind }]) =>
+  kind === "write" && !(name in WRITTEN_STEPS) ? (name as OperationName) : [],
+);
+const SAMPLED_STEPS = Object.fromEntries(
+  SAMPLED_WRITES.map((name) => [name, anyWrite(name)]),
+) as Record<OperationName, Step>;
+
+export type StepName = keyof typeof WRITTEN_STEPS | OperationName;
+export const STEPS: Record<StepName, Step> = { ...SAMPLED_STEPS, ...WRITTEN_STEPS };
+
+/** How often a step is drawn, if not twice. What destroys is rare, or little else would happen. */
+export const WEIGHTS: Partial<Record<StepName, number>> = {
+  createAccount: 6,
+  usePasswordLink: 8,
+  finishSignOn: 8,
+  provisionPerson: 6,
+  setEmail: 5,
+  setAccountActive: 6,
+  createPasswordLink: 4,
+  inviteMember: 5,
+  mailLink: 3,
+  login: 3,
+  "give a leaver's address to a newcomer": 5,
+  linkProvider: 3,
+  removeMember: 3,
+  removeAccount: 0.5,
+  deleteAccount: 0.5,
+  transferOwnership: 1.5,
+  makeOwner: 0.5,
+  "lock everybody out of a room": 1,
+  "open a room's history": 0.5,
+  "help somebody in whose id has changed": 1,
+  "bring one's bot into a room": 1,
+  send: 8,
+  adoptBot: 4,
+  authorizeApp: 4,
+  "redeem an app's code": 4,
+  showView: 4,
+  useApp: 4,
+  reassignImported: 4,
+  "move the team to a second chat": 1,
+  deleteBot: 0.5,
+  revokeBotToken: 0.5,
+  updateTeam: 0.5,
+  logout: 0.5,
+  deleteRoom: 0.5,
+};
+
+const namesIn = (...groups: object[]) =>
+  groups.flatMap((steps) => Object.keys(steps) as StepName[]);
+
+/**
+ * A breach takes several steps that build on each other, which hardly ever meet among 150 kinds. So
+ * a story draws most of its steps from one theme, and the rest from all.
+ */
+export const THEMES = {
+  accounts: namesIn(ACCOUNT_STEPS, OWN_STEPS, OUTSIDE_STEPS, ROOM_STEPS, BOT_STEPS),
+  content: [...namesIn(SAMPLED_STEPS, ROOM_STEPS), "set up an app in a room", "setPush"],
+  apps: [...namesIn(BOT_STEPS, APP_STEPS), "setAccountActive", "inviteMember", "send"],
+  "imported people": [
+    ...namesIn(IMPORT_STEPS),
+    "setAccountActive",
+    "provisionPerson",
+    "createAccount",
+    "usePasswordLink",
+  ],
+  "imported bots": namesIn(IMPORT_STEPS, BOT_STEPS),
+} satisfies Record<string, StepName[]>;
+export type Theme = keyof typeof THEMES;
