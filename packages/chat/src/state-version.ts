@@ -34,7 +34,7 @@ export const STATE_VERSION_0_3_0 = 22;
  */
 export const STATE_VERSION_0_4_0 = 23;
 
-/** Not released yet, so new commands and rules begin with it. */
+/** New commands and rules begin with it. `releases/0.4.0.ts` lists the rules that it replaces. */
 export const STATE_VERSION_0_5_0 = 24;
 
 /** The newest state version that this program knows. */

@@ -7,6 +7,7 @@ import {
   dueDigests,
   dueMails,
   type Missed,
+  mailAddress,
   missedMail,
 } from "@parley/chat/notifications";
 import { STATE_VERSION_0_3_0 } from "@parley/chat/state-version";
@@ -88,12 +89,14 @@ class Mailing implements Steps {
 
   async #attempt(mail: DueMail): Promise<void> {
     const outcome = this.#outcomes.get(mail.id) ?? (await this.#send(mail));
+    if (outcome === undefined) return;
     this.#outcomes.set(mail.id, outcome);
     await this.#host.propose("settleMail", outcome);
     this.#outcomes.delete(mail.id);
   }
 
-  async #send(mail: DueMail): Promise<SettleMailCommand> {
+  /** Undefined if its address has changed meanwhile. It then stays due. */
+  async #send(mail: DueMail): Promise<SettleMailCommand | undefined> {
     const host = this.#host;
     const { id: mailId, accountId, attempts, kind, to } = mail;
     const isDigest = kind === MailKind.MAIL_KIND_DIGEST;
@@ -103,7 +106,10 @@ class Mailing implements Steps {
     const digestRevision = missed.at(-1)?.message.id ?? 0;
     const settled = { mailId, attempts, problem: "", permanent: false, digestRevision };
     if (to === "" || (isDigest && missed.length === 0)) return settled;
-    const failure = await this.#smtp.send(to, await this.#letterFor(mail, missed));
+    const letter = await this.#letterFor(mail, missed);
+    // A delivery is authorised when it leaves (P13), and writing the letter has taken a while.
+    if ((await host.ask(mailAddress, { mailId })) !== to) return undefined;
+    const failure = await this.#smtp.send(to, letter);
     this.#turn.count(failure ? "failed" : "sent");
     this.#pace.record(failure?.fault, host.clock.monotonicMs());
     if (failure === undefined) return settled;

@@ -34,9 +34,9 @@ export class HttpCarrier implements Omit<Carrier, "end"> {
     this.#client = new HttpClient({ chosenBy: allowance, ...bounds });
   }
 
-  async carry(kind: Kind, payload: Fields, retries: number): Promise<Fields> {
+  async carry(kind: Kind, payload: Fields, retries: number, signal: AbortSignal): Promise<Fields> {
     try {
-      const answer = await this.#send(kind, { token: this.#token, ...payload }, retries);
+      const answer = await this.#send(kind, { token: this.#token, ...payload }, retries, signal);
       this.#reporter.count("delivered");
       return answer;
     } catch (cause) {
@@ -46,13 +46,15 @@ export class HttpCarrier implements Omit<Carrier, "end"> {
     }
   }
 
-  async #send(kind: Kind, payload: Fields, retries: number): Promise<Fields> {
+  async #send(kind: Kind, payload: Fields, retries: number, signal: AbortSignal): Promise<Fields> {
     if (kind !== "events_api") {
       const fields = kind === "interactive" ? { payload: JSON.stringify(payload) } : payload;
       const body = String(new URLSearchParams(fields as Record<string, string>));
       return await this.#post(this.#urlFor(payload), FORM, body);
     }
     if (!this.#isVerified) await this.probe();
+    // The link may have ended meanwhile.
+    signal.throwIfAborted();
     const retry = { "x-slack-retry-num": String(retries), "x-slack-retry-reason": "http_error" };
     const more = retries > 0 ? retry : {};
     return await this.#post(this.#address.requestUrl, JSON_TYPE, JSON.stringify(payload), more);

@@ -1,5 +1,6 @@
 // The leader keeps a link for each app that has a request URL. The link does the rest, as it does
 // for a socket. Slack's shapes are loaded only once there is such an app.
+import { isDeepStrictEqual } from "node:util";
 import { CACHED_BOTS, type CachedBot } from "@parley/chat/identity";
 import type { AppLink } from "@parley/chat/service";
 import { RareWarnings } from "@parley/cluster";
@@ -33,10 +34,10 @@ async function linksFor(turn: Turn, host: ChatJobHost, { networks, origin }: Opt
   const { receiverOf } = await import("./receiver.ts");
   const { bots, accessCache } = host;
   const warnings = new RareWarnings(host.logger, host.clock);
-  const links = new Map<number, { readonly bot: CachedBot; readonly link: AppLink }>();
-  const close = (botId: number) => {
-    links.get(botId)?.link.close();
-    links.delete(botId);
+  const links = new Map<number, AppLink>();
+  const reachable = (botId: number): CachedBot | undefined => {
+    const bot = CACHED_BOTS.in(accessCache).get(botId);
+    return bot?.requestUrl && !accessCache.account(botId)?.deactivated ? bot : undefined;
   };
   const open = (botId: number, bot: CachedBot) => {
     const name = accessCache.account(botId)?.username;
@@ -45,26 +46,29 @@ async function linksFor(turn: Turn, host: ChatJobHost, { networks, origin }: Opt
     const allowance = { networks, setting: "apps.allow_networks" };
     const carrier = new HttpCarrier(bot, allowance, { count: (it) => turn.count(it), warn });
     const receiver = receiverOf(bots, botId, origin(), {
-      carry: (kind, payload, retries) => carrier.carry(kind, payload, retries),
+      carry: (kind, payload, retries, signal) => carrier.carry(kind, payload, retries, signal),
       probe: () => carrier.probe(),
       end: () => links.delete(botId),
     });
-    links.set(botId, { bot, link: bots.link(bots.answering(botId), SINCE, receiver) });
+    const isAuthorised = () => isSameAddress(bot, reachable(botId));
+    links.set(botId, bots.link(bots.answering(botId), SINCE, { ...receiver, isAuthorised }));
   };
   void turn.ended.then(() => {
-    for (const botId of [...links.keys()]) close(botId);
+    for (const link of links.values()) link.close();
   });
   return {
     async step() {
       if (turn.isOver) return;
       turn.waiting = host.dependencies.backlogs.appEvents;
-      const current = CACHED_BOTS.in(accessCache);
-      for (const [botId, { bot }] of links) if (current.get(botId) !== bot) close(botId);
-      for (const [botId, bot] of current) {
-        const isWanted = bot.requestUrl !== "" && !accessCache.account(botId)?.deactivated;
-        if (!isWanted) close(botId);
-        else if (!links.has(botId)) open(botId, bot);
+      for (const botId of CACHED_BOTS.in(accessCache).keys()) {
+        const bot = reachable(botId);
+        if (bot !== undefined && !links.has(botId)) open(botId, bot);
       }
     },
   };
+}
+
+function isSameAddress(one: CachedBot, other: CachedBot | undefined): boolean {
+  const addressOf = (bot?: CachedBot) => [bot?.requestUrl, bot?.signingSecret, bot?.otherUrls];
+  return one === other || isDeepStrictEqual(addressOf(one), addressOf(other));
 }

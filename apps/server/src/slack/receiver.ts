@@ -34,6 +34,7 @@ export function receiverOf(
       const payloads = await payloadsOfEvent(bot(), event);
       const done = payloads.findIndex(({ event_id }) => event_id === acknowledgedId);
       for (const payload of payloads.slice(done + 1)) {
+        signal.throwIfAborted();
         await to.carry("events_api", payload, retries, signal);
         acknowledgedId = payload.event_id;
       }
@@ -44,6 +45,7 @@ export function receiverOf(
         ? deliveryOfUse(bot(), interaction, use)
         : deliveryOf(bot(), interaction);
       const { kind, payload, take } = await delivery;
+      signal.throwIfAborted();
       const answer = await to.carry(kind, payload, 0, signal);
       return (await take?.(bot(), answer).catch(refusedAnswer)) ?? {};
     },

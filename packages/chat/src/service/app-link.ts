@@ -4,7 +4,7 @@
 import { AppReply, type Interaction, LIMITS, messageOf, type ParleyError } from "@parley/protocol";
 import type { Actor } from "../actor.ts";
 import type { Dependencies } from "../asked-node.ts";
-import { type AppEvent, LAST_APP_EVENTS, waitingAppEvents } from "../features/apps/index.ts";
+import { type AppEvent, LAST_APP_EVENTS, nextAppEvent } from "../features/apps/index.ts";
 import { CACHED_BOTS } from "../features/identity/index.ts";
 import { askStore } from "../operation.ts";
 import { AppCursor } from "./app-cursor.ts";
@@ -32,12 +32,14 @@ export interface AppReceiver {
   interaction(interaction: Interaction, signal: AbortSignal): Promise<Partial<AppReply>>;
   /** Resolves once the app has shown that it is running. */
   probe(signal: AbortSignal): Promise<void>;
+  /** For a credential that is no token. It is asked after each batch of entries. */
+  isAuthorised?(): boolean;
   /** The node has ended the link. */
   end(error: ParleyError): void;
 }
 
 export interface LinkParts {
-  readonly replica: Pick<Replica, "accessCache" | "propose">;
+  readonly replica: Pick<Replica, "accessCache" | "propose" | "waitApplied">;
   readonly chatStore: Pick<ChatReads, "read">;
   readonly clock: Clock;
   readonly dependencies?: Dependencies | undefined;
@@ -82,6 +84,13 @@ export class AppLink {
     this.#cursor = new AppCursor(parts, actor.accountId);
   }
 
+  /** Whether the token or the URL by which it delivers still works. */
+  get isAuthorised(): boolean {
+    const { accountId, sessionId } = this.actor;
+    const refusal = this.#parts.replica.accessCache.refusal(accountId, sessionId);
+    return refusal === undefined && this.#receiver.isAuthorised?.() !== false;
+  }
+
   /** Delivers what waits, unless that is under way or another link's to do. It is cheap. */
   wake(): void {
     const last = LAST_APP_EVENTS.in(this.#parts.replica.accessCache).get(this.actor.accountId) ?? 0;
@@ -97,7 +106,7 @@ export class AppLink {
       if (!this.#isClosed) this.#pause = this.#parts.clock.after(pauseMs, then);
     };
     if (this.#isAway) pause(() => void this.#lookForApp().then(goOn));
-    else this.#deliverSome(last).then(goOn, () => pause(goOn));
+    else this.#deliverNext(last).then(goOn, () => pause(goOn));
   }
 
   /** Resolves with nothing unless the app has acknowledged it in time. */
@@ -136,7 +145,7 @@ export class AppLink {
     this.#isAway = !this.#isStrict && !(await this.#isRunning());
   }
 
-  async #deliverSome(last: number): Promise<void> {
+  async #deliverNext(last: number): Promise<void> {
     if (this.#held.size > 0) {
       const number = Math.min(...this.#held.keys());
       const [event, tries = 0] = [await this.#reread(number), this.#held.get(number)];
@@ -145,22 +154,30 @@ export class AppLink {
       if (event !== undefined) await this.#pace(this.#try(event, tries));
       return;
     }
-    const question = { accountId: this.actor.accountId, afterNumber: this.#position };
-    const page = await askStore(this.#parts.chatStore, waitingAppEvents, question);
+    const next = await this.#readAfter(this.#position);
+    if (!this.#mayDeliver() || this.#held.size > 0) return;
     // Without a row, everything up to `last` is acknowledged or dropped.
-    if (page.length === 0) this.#position = last;
-    for (const { number, event } of page) {
-      if (!this.#mayDeliver() || this.#held.size > 0) return;
-      this.#position = number;
-      if (event === undefined) this.#cursor.note(number, "settled");
-      else await this.#pace(this.#try(event, 0));
-    }
+    this.#position = next?.number ?? last;
+    if (next?.event !== undefined) await this.#pace(this.#try(next.event, 0));
+    else if (next !== undefined) this.#cursor.note(next.number, "settled");
+  }
+
+  /**
+   * A delivery is authorised when it leaves (P13), so each event is read just before that. The read
+   * may be ahead of this node's loop, which must first end the link if its credential has stopped.
+   */
+  async #readAfter(afterNumber: number) {
+    const { chatStore, replica, clock } = this.#parts;
+    const question = { accountId: this.actor.accountId, afterNumber };
+    const next = await askStore(chatStore, nextAppEvent, question);
+    const deadlineMs = clock.monotonicMs() + PATIENCE_MS;
+    if (next !== undefined) await replica.waitApplied(next.revision, { deadlineMs });
+    return next;
   }
 
   /** A retry reads its event again, since the message may have been deleted meanwhile. */
   async #reread(number: number): Promise<AppEvent | undefined> {
-    const question = { accountId: this.actor.accountId, afterNumber: number - 1, count: 1 };
-    const [found] = await askStore(this.#parts.chatStore, waitingAppEvents, question);
+    const found = await this.#readAfter(number - 1);
     if (found?.number !== number) return undefined;
     if (found.event === undefined) this.#cursor.note(number, "settled");
     return found.event;

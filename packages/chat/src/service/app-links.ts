@@ -263,11 +263,11 @@ export class AppLinks implements Apps, LinkOwner {
     this.#parts.replica.tellApps({ signal: { $case: "links", value: { links } } });
   }
 
-  /** Ends the links whose token has ended, and lets the others deliver. */
+  /** Ends the links whose credential has stopped, and lets the others deliver. */
   #look(): void {
-    for (const [link, { accountId, sessionId }] of this.#identities) {
-      if (this.#parts.replica.accessCache.refusal(accountId, sessionId)) link.close(signInEnded());
-      else link.wake();
+    for (const link of this.#identities.keys()) {
+      if (link.isAuthorised) link.wake();
+      else link.close(signInEnded());
     }
   }
 

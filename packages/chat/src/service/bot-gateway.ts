@@ -1,5 +1,6 @@
 // The chat as a bot sees it, for the edges that speak other chats' protocols. They call the same
 // operations as any client, but with messages instead of bytes.
+
 import {
   BotScope,
   BotTokenKind,
@@ -14,8 +15,10 @@ import {
 import type { AccessCache } from "../access-cache.ts";
 import type { Caller, Identity } from "../asked-node.ts";
 import { unauthenticated } from "../checks.ts";
+import { type Redeemed, tokenHashOf } from "../features/apps/index.ts";
 import { grantsOf } from "../grants.ts";
 import type { InternalRead } from "../operation.ts";
+import { attributesTokensToConsent } from "../releases/0.4.0.ts";
 import type { AppLink, AppReceiver } from "./app-link.ts";
 import type { AppLinks } from "./app-links.ts";
 import type { Dispatcher } from "./dispatcher.ts";
@@ -108,6 +111,26 @@ export class BotGateway {
   ): Promise<Answer> {
     const whole = { ...question, accountId: caller.identity.accountId } as Question;
     return this.#counted(() => this.#dispatcher.reads.ask(read, whole, caller));
+  }
+
+  /** Makes the token of an admin's consent. The caller has shown a client secret. */
+  install(
+    { admin, scopes, requestId }: Redeemed,
+    secret: string,
+    caller: BotCaller,
+  ): Promise<void> {
+    const dispatcher = this.#dispatcher;
+    const { accountId: botId, sessionId } = caller.identity;
+    const kind = BotTokenKind.BOT_TOKEN_KIND_API;
+    return this.#counted(async () => {
+      const clientSecretId = attributesTokensToConsent(this.accessCache) ? undefined : sessionId;
+      const tokenHash = tokenHashOf(dispatcher, kind, secret);
+      const token = { botId, kind, scopes, tokenHash, roomId: 0, clientSecretId };
+      await dispatcher.submit(dispatcher.command("createBotToken", token, admin, requestId), {
+        ...caller,
+        identity: admin,
+      });
+    });
   }
 
   /** From now on the app's events wait for it. Resolves with the revision for `link`. */

@@ -15,6 +15,8 @@ export interface HookSubjects {
   onStandingChanged: AccountRow;
   /** Follows `onAccessEnded`. The account still has its names and its rooms. */
   onAccountDeleted: AccountRow;
+  /** Somebody has adopted it. A feature must erase all that the bot keeps outside its rooms. */
+  onBotHandedOver: AccountRow;
   /** `isUnasked`: it expired or was displaced, so nobody meant to sign that device out. */
   onSignInEnded: { readonly signIn: SignInRow; readonly isUnasked: boolean };
   /** The last member has left a room that is not public, so nobody can enter it any more. */

@@ -25,21 +25,17 @@ export const EXCHANGE_CODE = method(
     await bots.becomeCurrent(caller);
     const consent = redeem(bots, botId, textOf(args.code), args.redirect_uri);
     if (typeof consent === "string") throw new SlackError(consent);
-    const [{ admin, request }, secret] = [consent, randomBytes(24).toString("hex")];
-    const made = bots.call(
-      "createBotToken",
-      { ...request, secret },
-      { ...caller, identity: admin },
-    );
+    const secret = randomBytes(24).toString("hex");
+    const made = bots.install(consent, secret, caller);
     await saying({ ID_REUSED: "code_already_used", PERMISSION_DENIED: "access_denied" }, made);
     return {
       access_token: `xoxb-${secret}`,
       token_type: "bot",
-      scope: slackScopesOf((scope) => request.scopes.includes(scope)),
+      scope: slackScopesOf((scope) => consent.scopes.includes(scope)),
       app_id: idOf("A", botId),
       bot_user_id: idOf("U", botId),
       team: { id: TEAM_ID, name: teamNameOf(call) },
-      authed_user: { id: idOf("U", admin.accountId) },
+      authed_user: { id: idOf("U", consent.admin.accountId) },
       is_enterprise_install: false,
     };
   },

@@ -1,6 +1,8 @@
 // Shows admins all credentials in one form, and ends those that an account's change takes away.
+
 import {
   type AccountSource,
+  type AppBeyondScopes,
   type Credential,
   type CredentialKind,
   type CredentialProof,
@@ -15,7 +17,7 @@ import type { ApplyContext, Rows } from "../../state/context.ts";
 import { ACCOUNTS, type AccountRow, SIGN_INS } from "../../state/tables.ts";
 import { accountView } from "../../state/views.ts";
 import { STATE_VERSION_0_4_0 } from "../../state-version.ts";
-import { credentialKindOf } from "../apps/index.ts";
+import { credentialKindOf, eventsBeyondScopes, manifestOf } from "../apps/index.ts";
 import {
   BOTS,
   CREDENTIALS,
@@ -170,8 +172,13 @@ const reviewAccess = read("reviewAccess", {
   by: "admin",
   action: "review access",
   answer(context) {
-    const [paused, unknown]: [Labelled[], Labelled[]] = [[], []];
+    const paused: Labelled[] = [];
+    const unknown: Labelled[] = [];
+    const apps: AppBeyondScopes[] = [];
     for (const account of context.db.all(ACTIVE)) {
+      const manifest = account.bot ? manifestOf(context, account.id) : undefined;
+      const events = manifest ? eventsBeyondScopes(manifest).map(({ event }) => event) : [];
+      if (events.length > 0) apps.push({ account: accountView(account), events });
       const mayMatter = account.bot || account.linkHash || isGiven(context, account.id);
       for (const credential of mayMatter ? heldBy(context, account) : []) {
         if (isStuck(context, account, credential)) paused.push(credential);
@@ -181,7 +188,8 @@ const reviewAccess = read("reviewAccess", {
     const shown = (all: Labelled[]) =>
       all.slice(0, LISTED_MAX).map((one) => credentialView(context, one));
     const conflicts = openConflicts(context, LISTED_MAX);
-    return { conflicts, paused: shown(paused), unknownIssuer: shown(unknown) };
+    const beyondScopes = apps.length > 0 ? { apps: apps.slice(0, LISTED_MAX) } : undefined;
+    return { conflicts, paused: shown(paused), unknownIssuer: shown(unknown), beyondScopes };
   },
 });
 

@@ -20,7 +20,6 @@ import { revisionsUpTo } from "../shared/epoch-store.ts";
 import { type Post, visiblePost } from "./post-reads.ts";
 import { type AppEventKind, isOfTeam, partsFor } from "./subscriptions.ts";
 
-const PAGE_SIZE = 20;
 /** The single events that one command settles. */
 export const SETTLED_AT_ONCE_MAX = 200;
 /** With each new event, so that a backlog shrinks once it is over a bound. */
@@ -215,19 +214,15 @@ const acknowledgeAppEvents = internalCommand("acknowledgeAppEvents", {
   },
 });
 
-interface Wanted {
-  readonly accountId: number;
-  readonly afterNumber: number;
-  readonly count?: number;
-}
-
-/** The next events. One that the bot may no longer see has only its number. */
-export const waitingAppEvents = internalRead(
-  "waitingAppEvents",
-  (rows, { accountId, afterNumber, count = PAGE_SIZE }: Wanted) =>
-    rows.db
-      .all(AFTER, accountId, afterNumber, count)
-      .map((row) => ({ number: row.number, event: eventOf(rows, row) })),
+/** It has only its number if the bot may no longer see it. `revision` is that of the read. */
+export const nextAppEvent = internalRead(
+  "nextAppEvent",
+  (rows, { accountId, afterNumber }: Record<"accountId" | "afterNumber", number>) => {
+    const row = rows.db.get(AFTER, accountId, afterNumber, 1);
+    return (
+      row && { number: row.number, event: eventOf(rows, row), revision: rows.meta.appliedIndex }
+    );
+  },
 );
 
 function eventOf(rows: Rows, row: EventRow): AppEvent | undefined {
@@ -248,7 +243,7 @@ function eventOf(rows: Rows, row: EventRow): AppEvent | undefined {
 }
 
 export const APP_EVENTS_FEATURE: Feature = {
-  operations: [connectApp, acknowledgeAppEvents, waitingAppEvents],
+  operations: [connectApp, acknowledgeAppEvents, nextAppEvent],
   tables: [
     erasedWithAccount(QUEUES),
     erasedWithAccount(EVENTS),
@@ -266,6 +261,8 @@ export const APP_EVENTS_FEATURE: Feature = {
   onAccountDeleted(context, { id, bot }) {
     if (bot) stopListening(context, id);
   },
+  onBotHandedOver: (context, { id }) =>
+    remove(context, id, context.db.all(AFTER, id, 0, -1), "missed"),
   onMessageAction(context, { kind, message, byId, detail }) {
     tellApps(context, kind, message.roomId, byId, { message, detail: detail ?? "" });
   },

@@ -1,6 +1,8 @@
 // A bot's credentials work while their issuer has access (P13). Tokens are checked without a query,
 // so each change of an issuer's standing pauses or resumes them at once.
+
 import {
+  BotTokenKind,
   encode,
   messageOf,
   ParleyError,
@@ -11,12 +13,20 @@ import {
 import { NOTICE_PREFIX } from "@parley/protocol/text";
 import { checkId, checkRank, denied, ensure, isId } from "../../checks.ts";
 import type { Feature } from "../../feature.ts";
+import { kindOf } from "../../grants.ts";
 import { everyField, write } from "../../operation.ts";
+import { handsBotsOverPartly } from "../../releases/0.4.0.ts";
 import { sha256Of } from "../../sha256.ts";
 import { bannedFromRoom, isDirect, isPublic } from "../../state/access.ts";
 import { type ApplyContext, signInChange } from "../../state/context.ts";
-import { type MemberRow, NEVER, PAUSED, type SignInRow } from "../../state/tables.ts";
-import { STATE_VERSION_0_4_0 } from "../../state-version.ts";
+import {
+  type AccountRow,
+  type MemberRow,
+  NEVER,
+  PAUSED,
+  type SignInRow,
+} from "../../state/tables.ts";
+import { STATE_VERSION_0_4_0, STATE_VERSION_0_5_0 } from "../../state-version.ts";
 import {
   BOTS,
   type BotRow,
@@ -145,25 +155,33 @@ const adoptBot = write("adoptBot", {
       throw denied(texts.botAdopt, "instance");
     }
     checkBotCount(context, admin);
-    const isOthers = (kind: number, id = 0) => {
-      const { issuerId } = credentialOf(context.state, botId, kind, id);
-      return issuerId !== admin.id && issuerId !== context.state.instanceOwnerId;
-    };
-    // Otherwise two people would read through it, and its rooms would know of one.
-    for (const token of context.state.signInsOf(botId)) {
-      if (credentialKindOf(token) === Kind.token && isOthers(Kind.token, token.id))
-        closeSignIn(context, token);
-    }
-    const url = isOthers(Kind.requestUrl) && { requestUrl: "", signingSecret: "", otherUrls: null };
-    saveBot(context, { ...resealed(bot), ...url, makerId: admin.id });
-    stopIfUnreachable(context, botId);
-    tellRooms(
-      context,
-      { ...CREDENTIALS.blank, accountId: botId },
-      texts.botAdopted({ name: `\`${admin.username}\`` }),
-    );
+    handOver(context, account, bot, admin);
   },
 });
+
+/** The one way in which a bot changes hands. Neither holder gets what was meant for the other. */
+function handOver(context: ApplyContext, account: AccountRow, bot: BotRow, to: AccountRow): void {
+  const { state } = context;
+  const isPartial = handsBotsOverPartly(state);
+  const isByOthers = ({ issuerId }: CredentialRow) =>
+    issuerId !== to.id && issuerId !== state.instanceOwnerId;
+  for (const token of state.signInsOf(account.id)) {
+    const credential = tokenCredential(context, token);
+    // A webhook that was kept has a new issuer, but the first one knows it too.
+    const hadOtherIssuer = credential.revision > token.id;
+    const ends = isPartial
+      ? credential.kind === Kind.token && isByOthers(credential)
+      : isByOthers(credential) || hadOtherIssuer;
+    if (ends) closeSignIn(context, token);
+  }
+  const noUrl = { requestUrl: "", signingSecret: "", otherUrls: null };
+  const endsUrl = isByOthers(credentialOf(state, account.id, Kind.requestUrl));
+  saveBot(context, { ...resealed(bot), ...(endsUrl && noUrl), makerId: to.id });
+  stopIfUnreachable(context, account.id);
+  if (!isPartial) context.tell("onBotHandedOver", account);
+  const notice = texts.botAdopted({ name: `\`${to.username}\`` });
+  tellRooms(context, { ...CREDENTIALS.blank, accountId: account.id }, notice);
+}
 
 const keepWebhook = write("keepWebhook", {
   since: STATE_VERSION_0_4_0,
@@ -219,6 +237,36 @@ function attributeToMakers(context: ApplyContext): void {
   }
 }
 
+/**
+ * In 0.4.0, a token from OAuth looks like one that the consenting owner has made herself. So each
+ * token that another's client secret may have fetched goes on the list of those with an unknown
+ * issuer, and from now on stops with that secret. None stops at once.
+ */
+function attributeToClientSecrets(context: ApplyContext): void {
+  const { state, db } = context;
+  for (const { accountId } of db.all(ALL)) {
+    const credentials = (kind: BotTokenKind) =>
+      state
+        .signInsOf(accountId)
+        .filter(({ grants }) => kindOf(grants) === kind)
+        .map((token) => tokenCredential(context, token))
+        .sort((x, y) => x.id - y.id);
+    const secrets = credentials(BotTokenKind.BOT_TOKEN_KIND_CLIENT_SECRET);
+    for (const token of credentials(BotTokenKind.BOT_TOKEN_KIND_API)) {
+      const secret = secrets.find(
+        ({ id, issuerId }) => id < token.id && issuerId !== token.issuerId,
+      );
+      if (secret === undefined || token.proof !== Proof.owner || token.paused) continue;
+      // Without an issuer it works on, and the next adoption ends it.
+      saveCredential(context, {
+        ...token,
+        proof: Proof.unknown,
+        issuerId: secret.paused ? 0 : secret.issuerId,
+      });
+    }
+  }
+}
+
 /** A room that has added the bot after the ban wants it. */
 function wasBannedSince(reader: MemberRow, bot: MemberRow): boolean {
   return reader.banned && reader.changedRevision > bot.joinedRevision;
@@ -234,6 +282,8 @@ export const BOT_CUSTODY_FEATURE: Feature = {
   },
   onStateVersionRaised(context, before) {
     if (before < STATE_VERSION_0_4_0) attributeToMakers(context);
+    if (before < STATE_VERSION_0_5_0 && context.state.stateVersion >= STATE_VERSION_0_5_0)
+      attributeToClientSecrets(context);
   },
   onStandingChanged(context, { id, bot }) {
     if (bot) review(context, credentialOf(context.state, id, Kind.requestUrl));

@@ -7,6 +7,7 @@ import {
   type CreateBotTokenCommand,
   LIMITS,
   ParleyError,
+  untranslated,
 } from "@parley/protocol";
 import type { AskedNode } from "../../asked-node.ts";
 import { hexOf } from "../../bytes.ts";
@@ -25,8 +26,13 @@ import { DEFAULT_SCOPES, grantsOf, kindOf, SCOPE_NAMES, scopesOf } from "../../g
 import { write } from "../../operation.ts";
 import { type ApplyContext, signInChange } from "../../state/context.ts";
 import { type AccountRow, NEVER, PAUSED, SIGN_INS, type SignInRow } from "../../state/tables.ts";
-import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
+import {
+  STATE_VERSION_0_3_0,
+  STATE_VERSION_0_4_0,
+  STATE_VERSION_0_5_0,
+} from "../../state-version.ts";
 import { validateSecret } from "../../text.ts";
+import { credentialOf } from "../identity/credential-store.ts";
 import {
   BOTS,
   checkMayReadAs,
@@ -49,11 +55,11 @@ const {
 } = BotTokenKind;
 
 const createBotToken = write("createBotToken", {
-  since: ({ kind, scopes }) =>
-    kind === CLIENT_SECRET ||
-    scopes.some((it) => SCOPE_NAMES.has(it) && !DEFAULT_SCOPES.includes(it))
-      ? STATE_VERSION_0_4_0
-      : STATE_VERSION_0_3_0,
+  since({ kind, scopes, clientSecretId }) {
+    if (clientSecretId !== undefined) return STATE_VERSION_0_5_0;
+    const hasNewScope = scopes.some((it) => SCOPE_NAMES.has(it) && !DEFAULT_SCOPES.includes(it));
+    return kind === CLIENT_SECRET || hasNewScope ? STATE_VERSION_0_4_0 : STATE_VERSION_0_3_0;
+  },
   prepare: ({ botId, kind, secret, scopes, roomId }, node) => ({
     botId,
     kind,
@@ -89,9 +95,25 @@ const createBotToken = write("createBotToken", {
       throw limitReached(texts.botTokens({ count: limit }), "bots", limit);
     }
     checkUnused(context, command);
-    return { token: tokenView(addToken(context, admin, command)) };
+    return { token: tokenView(addToken(context, issuerFor(context, admin, command), command)) };
   },
 });
+
+/**
+ * A token from OAuth goes to whoever has the client secret, so it must stop with them (P13). If the
+ * owner made that secret, she made it for the app of whoever consents.
+ */
+function issuerFor(
+  { state }: ApplyContext,
+  caller: AccountRow,
+  { botId, clientSecretId }: CreateBotTokenCommand,
+): AccountRow {
+  if (clientSecretId === undefined) return caller;
+  const { issuerId, paused } = credentialOf(state, botId, Kind.token, clientSecretId);
+  const issuer = state.liveAccount(issuerId);
+  if (issuer === undefined || paused) throw denied(untranslated("The client secret has stopped."));
+  return issuer.owner ? caller : issuer;
+}
 
 const revokeBotToken = write("revokeBotToken", {
   since: STATE_VERSION_0_3_0,

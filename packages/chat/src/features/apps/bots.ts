@@ -7,6 +7,7 @@ import {
   type Bot,
   type BotCommand,
   BotCommands,
+  BotScope,
   BotTokenKind,
   encode,
   LIMITS,
@@ -21,11 +22,13 @@ import {
   checkSecretHash,
   denied,
   ensure,
+  invalid,
   limitReached,
 } from "../../checks.ts";
 import { erasedWithAccount, type Feature } from "../../feature.ts";
 import { notSweptWithRoom } from "../../life-cycle.ts";
 import { read, write } from "../../operation.ts";
+import { letsEventsExceedScopes } from "../../releases/0.4.0.ts";
 import { scalar } from "../../sql/database.ts";
 import { isAdmin, isDirect, isPublic, managesNoRoom, readableRoom } from "../../state/access.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
@@ -69,6 +72,7 @@ import {
   storedManifest,
   verificationTokenOf,
 } from "./manifests.ts";
+import { eventsBeyondScopes } from "./subscriptions.ts";
 import { texts } from "./texts.ts";
 
 const { BOT_TOKEN_KIND_WEBHOOK: WEBHOOK } = BotTokenKind;
@@ -223,6 +227,7 @@ const updateBot = write("updateBot", {
       throw denied("A room's webhook only posts. It has no commands and no events.");
     }
     if (requestUrl || manifest) checkMayReadAs(actor, bot);
+    if (manifest && !letsEventsExceedScopes(context.state)) checkEventScopes(manifest);
     if (displayName && displayName !== account.displayName) {
       context.publishAccount(account, { displayName });
     } else if (manifest) {
@@ -245,6 +250,16 @@ const updateBot = write("updateBot", {
     return hasToken ? { verificationToken: verificationTokenOf(signingSecret) } : undefined;
   },
 });
+
+/** Manifests are written with Slack's names, so the refusal names one of those. */
+function checkEventScopes(manifest: AppManifest): void {
+  for (const { event, scope } of eventsBeyondScopes(manifest)) {
+    const name = scope === BotScope.BOT_SCOPE_READ ? "channels:history" : "channels:read";
+    throw invalid(
+      texts.eventNeedsScope({ event, scope: event === "team_join" ? "users:read" : name }),
+    );
+  }
+}
 
 function cleanCommand({ name, about }: BotCommand): BotCommand {
   return { name: name.trim().replace(/^\//, "").toLowerCase(), about: validateShown(ABOUT, about) };

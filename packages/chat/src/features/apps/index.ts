@@ -4,12 +4,12 @@
 export {
   type AppEvent,
   LAST_APP_EVENTS,
+  nextAppEvent,
   SETTLED_AT_ONCE_MAX,
-  waitingAppEvents,
 } from "./app-events.ts";
-export { credentialKindOf } from "./bot-tokens.ts";
-export { redeem } from "./installs.ts";
-export { verificationTokenOf } from "./manifests.ts";
+export { credentialKindOf, tokenHashOf } from "./bot-tokens.ts";
+export { type Redeemed, redeem } from "./installs.ts";
+export { manifestOf, verificationTokenOf } from "./manifests.ts";
 export { detailsOfPeople, type PersonDetails, personAtEmail } from "./people-reads.ts";
 export {
   type NamedRooms,
@@ -26,4 +26,4 @@ export {
   scheduledPosts,
 } from "./post-reads.ts";
 export { checkContent, checkStoredCard, orNull } from "./posts.ts";
-export { subscriptionOf } from "./subscriptions.ts";
+export { eventsBeyondScopes, subscriptionOf } from "./subscriptions.ts";

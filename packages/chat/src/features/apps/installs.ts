@@ -1,14 +1,17 @@
 // Installing an app by OAuth 2.0. An admin's consent is a sealed code, which is stored nowhere. The
-// token is made when the app brings the code back, as if that admin made it then.
+// token is made when the app brings the code back, if that admin may still make it.
+
 import {
+  type AppConsent,
+  type AppManifest,
   AuthorizeAppResponse,
   type BotScope,
-  BotTokenKind,
   encode,
   LIMITS,
   ParleyError,
 } from "@parley/protocol";
 import type { AccessCache } from "../../access-cache.ts";
+import type { Identity } from "../../asked-node.ts";
 import { hexOf, NO_BYTES } from "../../bytes.ts";
 import { checkId, checkRank } from "../../checks.ts";
 import type { Feature } from "../../feature.ts";
@@ -17,6 +20,7 @@ import { internalRead, served } from "../../operation.ts";
 import type { AccountRow } from "../../state/tables.ts";
 import { BOTS, checkMayReadAs } from "../identity/index.ts";
 import { manifestOf } from "./manifests.ts";
+import { eventsBeyondScopes } from "./subscriptions.ts";
 
 interface Consent {
   readonly use: "consent";
@@ -58,14 +62,32 @@ const authorizeApp = served("authorizeApp", async (node, request, caller, actor)
     throw new ParleyError("BAD_REDIRECT", "The app's manifest does not name this redirect URL.");
   }
   const consent: Consent = {
-    ...{ use: "consent", sessionId, scopes, redirectUri, requestId: node.requestId("") },
+    use: "consent",
+    sessionId,
+    scopes,
+    redirectUri,
+    requestId: node.requestId(""),
     untilMs: Math.floor(node.wallMs()) + LIMITS.appCodeMsMax,
   };
   const content = new TextEncoder().encode(JSON.stringify(consent));
   const code = `${hexOf(content)}.${hexOf(node.authentication.sealOf(botId, content) ?? NO_BYTES)}`;
   const revision = node.accessCache.appliedIndex;
-  return encode(AuthorizeAppResponse, { code, redirectUri: target, scopes, revision });
+  return encode(AuthorizeAppResponse, {
+    code,
+    redirectUri: target,
+    scopes,
+    revision,
+    consent: manifest && deliveriesFor(manifest),
+  });
 });
+
+function deliveriesFor(manifest: AppManifest): AppConsent {
+  return {
+    eventScopes: [...new Set(eventsBeyondScopes(manifest).map(({ scope }) => scope))],
+    mentions: manifest.events.includes("app_mention"),
+    messageShortcuts: manifest.shortcuts.some(({ ofMessages }) => ofMessages),
+  };
+}
 
 interface Verifier {
   readonly accessCache: AccessCache;
@@ -73,11 +95,17 @@ interface Verifier {
   isSealed(botId: number, content: Uint8Array, seal: Uint8Array): boolean;
 }
 
-/**
- * The request that makes the token, and the admin as whom to send it. Or else OAuth's error, in
- * Slack's words. The node must be current.
- */
-export function redeem(node: Verifier, botId: number, code: string, redirectUri: unknown) {
+export interface Redeemed extends Pick<Consent, "scopes" | "requestId"> {
+  readonly admin: Identity;
+}
+
+/** What the code stands for, or else OAuth's error in Slack's words. The node must be current. */
+export function redeem(
+  node: Verifier,
+  botId: number,
+  code: string,
+  redirectUri: unknown,
+): Redeemed | "invalid_code" | "code_expired" | "bad_redirect_uri" {
   const [content = NO_BYTES, seal = NO_BYTES] = code
     .split(".", 2)
     .map((part) => Buffer.from(part, "hex"));
@@ -89,7 +117,7 @@ export function redeem(node: Verifier, botId: number, code: string, redirectUri:
   const admin = node.accessCache.signIn(sessionId);
   if (admin === undefined || consent.untilMs < node.clock.wallMs()) return "code_expired";
   if (consent.redirectUri !== "" && consent.redirectUri !== redirectUri) return "bad_redirect_uri";
-  return { admin, request: { botId, kind: BotTokenKind.BOT_TOKEN_KIND_API, scopes, requestId } };
+  return { admin, scopes, requestId };
 }
 
 /** Slack's rule. An encoded slash or dot could lead elsewhere, once the app's server decodes it. */

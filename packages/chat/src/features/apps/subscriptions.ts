@@ -1,5 +1,6 @@
 // Which app gets which event. A manifest names its subscriptions as Slack does.
-import { MentionList } from "@parley/protocol";
+import { type AppManifest, BotScope, MentionList } from "@parley/protocol";
+import { DEFAULT_SCOPES } from "../../grants.ts";
 import { isDirect, isPublic } from "../../state/access.ts";
 import type { ChatState } from "../../state/state.ts";
 import type { MessageRow, RoomRow } from "../../state/tables.ts";
@@ -27,6 +28,41 @@ const OF_TEAM = {
 const NAMES = { ...OF_ALL, ...OF_TEAM, left: "member_left_channel" };
 
 export type AppEventKind = keyof typeof NAMES;
+
+const { BOT_SCOPE_READ: READ, BOT_SCOPE_PEOPLE: PEOPLE, BOT_SCOPE_JOIN: JOIN } = BotScope;
+
+/** The scope with which a token could ask for what each event tells. A mention needs none. */
+const SCOPES: Readonly<Record<AppEventKind, BotScope>> = {
+  sent: READ,
+  edited: READ,
+  deleted: READ,
+  reacted: READ,
+  unreacted: READ,
+  joined: PEOPLE,
+  left: PEOPLE,
+  personCreated: PEOPLE,
+  roomCreated: JOIN,
+  roomRenamed: JOIN,
+  roomArchived: JOIN,
+  roomUnarchived: JOIN,
+  roomDeleted: JOIN,
+};
+
+/** The subscriptions that would give the app more than its scopes do, each with what it needs. */
+export function eventsBeyondScopes({
+  events,
+  scopes,
+}: AppManifest): { event: string; scope: BotScope }[] {
+  const granted = scopes.length > 0 ? scopes : DEFAULT_SCOPES;
+  return events.flatMap((event) => {
+    const name = event.startsWith("message.") ? "" : event;
+    const kind = (Object.keys(NAMES) as AppEventKind[]).find((one) => NAMES[one] === name);
+    // A room's history shows who came and went.
+    const isInHistory = (kind === "joined" || kind === "left") && granted.includes(READ);
+    if (kind === undefined || isInHistory || granted.includes(SCOPES[kind])) return [];
+    return { event, scope: SCOPES[kind] };
+  });
+}
 
 export function isOfTeam(kind: AppEventKind): boolean {
   return kind in OF_TEAM;

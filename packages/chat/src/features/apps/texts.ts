@@ -18,5 +18,7 @@ export const { english, texts } = declareTexts({
   botAdopted: "This bot now belongs to {name}, who can read what it reads.",
   manyWebhooks: "A room can have {count} webhooks. Delete one first.",
   manyBots: "You can make {count} bots and webhooks. Delete one first.",
+  eventNeedsScope:
+    "The event {event} needs a scope such as {scope}. Add that to the manifest, or remove the event.",
   requestUrl: "A request URL begins with http.",
 });

@@ -231,6 +231,7 @@ export const VIEWS_FEATURE: Feature = {
   onAccountDeleted(context, { id, bot }) {
     if (bot) remove(context, context.db.all(OF_BOT, id));
   },
+  onBotHandedOver: (context, { id }) => remove(context, context.db.all(OF_BOT, id)),
   catchUp({ rows, account, after }) {
     const revision = rows.db.get(VIEWERS.byKey, account.id)?.revision ?? 0;
     return since(

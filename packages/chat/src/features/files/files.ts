@@ -133,6 +133,7 @@ export const FILES_FEATURE: Feature = {
     return (context) => files.sweep(context);
   },
   onAccountDeleted: (context, { id }) => dropFiles(context, context.db.all(UNSENT, id)),
+  onBotHandedOver: (context, { id }) => dropFiles(context, context.db.all(UNSENT, id)),
   // Nobody could delete a deleted room's files, and they would count against their senders.
   onRoomDeleted: (context, { id }) => dropFiles(context, context.db.all(OF_ROOM, id)),
 };

@@ -1,4 +1,5 @@
 // The pages of an export. Each is checked against what the account may see now.
+
 import {
   type ExportedFollow,
   type ExportedMember,
@@ -45,6 +46,7 @@ import {
 } from "../shared/export-store.ts";
 import { originOfChat } from "../shared/import-store.ts";
 import { isHeld } from "../shared/retention-store.ts";
+import { isAddressFitToExport } from "./access-rules.ts";
 
 /** A page ends after so many rows, or a little beyond so many bytes. */
 const PAGE_ROWS = 1_000;
@@ -116,7 +118,9 @@ const exportPeople = read("exportPeople", {
       const isOpen = isAll || row.id === asker.id;
       const follows = isOpen ? context.db.all(FOLLOWED, row.id) : [];
       const email = isOpen ? mailboxOf(context, row.id).email : "";
-      people.push({ account: accountView(row), email, follows });
+      const isFit = email === "" || isAddressFitToExport(context, row);
+      const address = isFit ? { email } : { email: "", unconfirmedEmail: email };
+      people.push({ account: accountView(row), ...address, follows });
       changed ||= row.changedRevision > exportId;
       followCount += follows.length;
       if (followCount < PAGE_FOLLOWS) continue;

@@ -105,7 +105,7 @@ export function withFiles(
     if (file?.roomId !== 0 || file.dropped || file.received !== file.size) continue;
     const { id, name, size, sha256, preview } = file;
     const isNew = importedAs(state, sourceKey) === 0;
-    if (isNew) db.insert(IMPORTED, { sourceKey, id });
+    if (isNew) db.insert(IMPORTED, { ...IMPORTED.blank, sourceKey, id });
     if (!isNew || row.deleted || attachments.length >= LIMITS.filesPerMessageMax) {
       fileStoreOf(state).drop(context, [file]);
       continue;

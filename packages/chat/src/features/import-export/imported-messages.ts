@@ -1,5 +1,6 @@
 // The messages of an import. Each is a command of its own, which names the one before it in its
 // room. So whatever a change of leader loses, sending all of them again keeps their order.
+
 import {
   encode,
   IMPORTED_COPY_SUFFIX,
@@ -61,8 +62,8 @@ import {
 import {
   checkMessageKey,
   clientIdOf,
-  IMPORTED,
   importedMessagesOf,
+  saveKey,
   wasImported,
 } from "../shared/import-store.ts";
 import { mentionsOf, previewsOf, withFiles, withReactions } from "./imported-extras.ts";
@@ -246,8 +247,7 @@ function append(context: ApplyContext, room: RoomRow, message: ImportedMessage):
     previews: deleted ? null : previewsOf(context, message),
   };
   imported.note(room, row);
-  if (message.kind === MISSING_ROOT)
-    context.db.put(IMPORTED, { sourceKey: row.clientMessageId, id });
+  if (message.kind === MISSING_ROOT) saveKey(context, row.clientMessageId, id);
   storeMessage(context, room, sender, row);
   if (room.memberCount > 0) {
     const view = messageView(row, authorName(state.account(authorId)));

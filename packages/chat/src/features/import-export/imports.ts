@@ -19,6 +19,7 @@ import {
   checkRoomId,
   checkSecretHash,
   ensure,
+  invalid,
   isId,
   isWhole,
   unlessRefused,
@@ -26,6 +27,7 @@ import {
 import { type Feature, impersonal, keptAfterAccount } from "../../feature.ts";
 import { everyField, write } from "../../operation.ts";
 import { importsAsIn030 } from "../../releases/0.3.0.ts";
+import { importsIgnoreAccess } from "../../releases/0.4.0.ts";
 import {
   accountOf,
   historyFloor,
@@ -88,9 +90,12 @@ import {
   IMPORTED_SPANS,
   importedAs,
   importedMessagesOf,
+  saveKey,
   wasImported,
 } from "../shared/import-store.ts";
+import { isInvitedByAdmin, otherHolderOf, takesImportedAddress } from "./access-rules.ts";
 import { followAsRead, followCount } from "./imported-follows.ts";
+import { texts } from "./texts.ts";
 
 const KEY: Line = { what: "The key", bytesMax: 128 };
 /** Leaves room for a number. */
@@ -132,26 +137,38 @@ const importPerson = write("importPerson", {
     detail: standing?.admin ? "admin" : "",
   }),
   apply(context, owner, command) {
-    const { state, db } = context;
+    const { state } = context;
     const { key: sourceKey, email } = command;
     const knownId = importedAs(state, sourceKey);
     if (state.account(knownId)?.deleted) return { accountId: knownId };
     const id = knownId || command.accountId;
     const account = id === 0 ? newAccount(context, command) : accountOf(context, id);
-    db.put(IMPORTED, { sourceKey, id: account.id });
+    const wasInvited = !importsIgnoreAccess(state) && isInvitedByAdmin(state, account);
+    saveKey(context, sourceKey, account.id);
     // Until somebody uses the account, a later export knows better.
-    if (command.accountId === 0 && !isInUse(account) && !account.owner) {
-      const isFree = !db.get(MAILBOX_AT, email) && !mailboxOf(state, account.id).email;
-      if (email && isFree && !account.bot) {
+    if (!isInUse(account) && !account.owner) {
+      if (takesAddress(state, account, command)) {
         saveEmail(context, account, email, onWordOf(owner));
         // It may have gone to a newcomer.
         if (account.deactivated) pauseEmail(context, account);
       }
-      if (command.standing?.deactivated) setActiveBy(context, Source.admin, account, false);
+      if (command.accountId === 0 && command.standing?.deactivated)
+        setActiveBy(context, Source.admin, account, false);
     }
-    return { accountId: account.id };
+    return { accountId: account.id, invitationEnded: wasInvited || undefined };
   },
 });
+
+function takesAddress(
+  state: ChatState,
+  account: AccountRow,
+  { email, accountId }: ImportPersonCommand,
+): boolean {
+  const holderId = state.db.get(MAILBOX_AT, email)?.accountId ?? account.id;
+  if (email === "" || account.bot || holderId !== account.id) return false;
+  if (!importsIgnoreAccess(state)) return takesImportedAddress(state, account);
+  return accountId === 0 && mailboxOf(state, account.id).email === "";
+}
 
 function newAccount(context: ApplyContext, command: ImportPersonCommand): AccountRow {
   const { displayName, sealKey, standing } = command;
@@ -194,14 +211,19 @@ const importRoom = write("importRoom", {
     detail: isPublic(room) ? `#${room.name}` : "private",
   }),
   apply(context, _owner, command) {
-    const { state, db } = context;
+    const { state } = context;
+    for (const id of command.accountIds) {
+      const holder = otherHolderOf(state, id)?.username;
+      if (holder)
+        throw invalid(texts.importHeldBot({ name: accountOf(context, id).username, holder }));
+    }
     const knownId = importedAs(state, command.key);
     const found = command.accountIds.length > 0 ? directRoom : namedRoom;
     const room = knownId === 0 ? found(context, command) : state.liveRoom(knownId);
     if (!room) throw new ParleyError("ROOM_NOT_FOUND", "The room was deleted after an import.");
     ensure(isPublic(command) || !isPublic(room), "The room is private there, but public here.");
     ensure(!isPublic(command) || isPublic(room), "The room is public there, but private here.");
-    db.put(IMPORTED, { sourceKey: command.key, id: room.id });
+    saveKey(context, command.key, room.id);
     return { roomId: room.id };
   },
 });
@@ -259,10 +281,15 @@ const importMembers = write("importMembers", {
     const room = imported.room(roomId);
     ensure(!isDirect(room), "The members of a direct conversation are fixed.");
     for (const wanted of members) placeEarlyMember(context, room, wanted);
+    const heldBotIds: number[] = [];
     const entered = members.flatMap(({ accountId, role, hiddenUpToKey, banned }) => {
       if (!state.liveAccount(accountId) || state.memberRow(roomId, accountId)) return [];
       if (banned) state.saveMember(memberOrBlank(context, roomId, accountId), { banned });
       if (banned || !hasPlace(state, room, accountId)) return [];
+      if (!isPublic(room) && otherHolderOf(state, accountId)) {
+        heldBotIds.push(accountId);
+        return [];
+      }
       const member = enterRoom(context, room, accountId, role);
       const isHidden = hiddenUpToKey !== "" && !isPublic(room);
       // Somebody may have closed the history here, since an earlier import.
@@ -282,6 +309,7 @@ const importMembers = write("importMembers", {
       const event = membershipChangedEvent(revision, room, accountOf(context, accountId), role);
       context.toRoom(roomId, event, accountId);
     }
+    return { heldBotIds };
   },
 });
 

@@ -1,5 +1,6 @@
 // Gives an imported person's history to another account, a room and a few messages at a time. The
 // last step deletes the imported account, which is deactivated until then.
+
 import {
   LIMITS,
   messageOf,
@@ -12,9 +13,10 @@ import {
   SendRequest,
 } from "@parley/protocol";
 import type { AskedNode, Caller } from "../../asked-node.ts";
-import { checkId, checkRank, ensure } from "../../checks.ts";
+import { checkId, checkRank, denied, ensure } from "../../checks.ts";
 import { erasedWithAccount, type Feature } from "../../feature.ts";
 import { everyField, write } from "../../operation.ts";
+import { importsIgnoreAccess } from "../../releases/0.4.0.ts";
 import { scalar } from "../../sql/database.ts";
 import {
   directKey,
@@ -39,11 +41,13 @@ import {
   passOwnership,
   roomResetEvent,
 } from "../rooms/index.ts";
-import { IMPORTED } from "../shared/import-store.ts";
+import { IMPORTED, saveKey } from "../shared/import-store.ts";
+import { HELD_IMPORTED_ROOMS, hasDirectoryId } from "./access-rules.ts";
 import { followAsRead, followCount } from "./imported-follows.ts";
 import { FOLLOWED } from "./imported-messages.ts";
 import { hasPlace } from "./imports.ts";
 import { REASSIGNMENTS, type Reassignment, reassignMessages } from "./reassign-messages.ts";
+import { texts } from "./texts.ts";
 
 const KEYS = IMPORTED.where("id = ?");
 const IDS_AFTER = scalar("SELECT id FROM imported WHERE id > ? ORDER BY id");
@@ -72,6 +76,7 @@ const reassignImported = write("reassignImported", {
     const { state, db } = context;
     const [from, to] = [personOf(context, accountId), personOf(context, receiverId)];
     ensure(!isInUse(from), `Somebody has used ${from.username}, so its history stays with it.`);
+    if (!importsIgnoreAccess(state)) checkMayGiveAway(context, from);
     const job = db.get(REASSIGNMENTS.byKey, accountId);
     if (job?.receiverId !== receiverId) return begin(context, from, to, job);
     const room = state.liveRoom(job.roomId);
@@ -92,13 +97,32 @@ const reassignImported = write("reassignImported", {
   },
 });
 
+/** Before each step, since the directory or a legal hold may come between two. */
+function checkMayGiveAway(context: ApplyContext, from: AccountRow): void {
+  const { state, db } = context;
+  ensure(!hasDirectoryId(state, from), texts.reassignManaged({ name: from.username }));
+  if (db.all(HELD_IMPORTED_ROOMS).some((id) => mayHaveHistory(context, state.room(id), from.id))) {
+    throw denied(texts.reassignHeld({ name: from.username }), "legal_hold");
+  }
+}
+
 /** Anybody may have reacted, or been mentioned, in a public room. */
-function nextRoom({ state, db }: ApplyContext, job: Reassignment): RoomRow | undefined {
-  const { accountId } = job;
-  for (const id of db.iterate(IDS_AFTER, job.roomId)) {
-    const room = state.liveRoom(id);
-    if (room && (isPublic(room) || state.memberRow(id, accountId) || state.sender(id, accountId)))
-      return room;
+function mayHaveHistory(
+  { state }: ApplyContext,
+  room: RoomRow | undefined,
+  accountId: number,
+): boolean {
+  if (room === undefined) return false;
+  return (
+    isPublic(room) ||
+    Boolean(state.memberRow(room.id, accountId) || state.sender(room.id, accountId))
+  );
+}
+
+function nextRoom(context: ApplyContext, job: Reassignment): RoomRow | undefined {
+  for (const id of context.db.iterate(IDS_AFTER, job.roomId)) {
+    const room = context.state.liveRoom(id);
+    if (mayHaveHistory(context, room, job.accountId)) return room;
   }
   return undefined;
 }
@@ -111,7 +135,7 @@ function begin(context: ApplyContext, from: AccountRow, to: AccountRow, job?: Re
   ensure(isFree, `The history of ${to.username} is being given to another account.`);
   const keys = db.all(KEYS, from.id);
   ensure(keys.length > 0 || job !== undefined, `No import has given history to ${from.username}.`);
-  for (const { sourceKey } of keys) db.put(IMPORTED, { sourceKey, id: to.id });
+  for (const { sourceKey } of keys) saveKey(context, sourceKey, to.id);
   db.put(REASSIGNMENTS, { ...REASSIGNMENTS.blank, accountId: from.id, receiverId: to.id });
   setActiveBy(context, Source.admin, from, false);
   return { first: true };

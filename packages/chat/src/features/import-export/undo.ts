@@ -1,5 +1,6 @@
 // Removes what imports have brought, in steps, and the latest first. Each step finds its work in
 // the tables, so the next call goes on from there.
+
 import { denied } from "../../checks.ts";
 import type { Feature } from "../../feature.ts";
 import { read, write } from "../../operation.ts";
@@ -18,6 +19,7 @@ import { eraseAccount, originOf, Source } from "../identity/index.ts";
 import { eraseMessages } from "../messages/index.ts";
 import { dissolveRoom } from "../rooms/index.ts";
 import { IMPORTED, importedMessagesOf } from "../shared/import-store.ts";
+import { HELD_IMPORTED_ROOMS, hasAccessDecision, keepInvitationPaused } from "./access-rules.ts";
 import { BY_OWNER } from "./imports.ts";
 
 /** For one step (P11). */
@@ -33,14 +35,12 @@ const IS_KEPT = `(NOT ${IS_IMPORTED} OR ${IS_EDITED_HERE})`;
 const idsIn = (table: string) =>
   scalar(
     `SELECT DISTINCT i.id FROM imported i CROSS JOIN ${table} t ON t.id = i.id
-     WHERE i.id > 0 ORDER BY i.id`,
+     WHERE i.id > 0 AND NOT i.undone ORDER BY i.id`,
   );
 /** Only for reads: while commands are applied, these tables lag behind the state in memory. */
 const [ROOM_IDS, ACCOUNT_IDS] = [idsIn("rooms"), idsIn("accounts")];
-const LATEST_ID = scalar("SELECT id FROM imported WHERE id > 0 ORDER BY id DESC LIMIT 1");
-const HELD = scalar(
-  `SELECT count(*) FROM retention WHERE room_id > 0 AND hold = 1
-   AND EXISTS (SELECT 1 FROM imported WHERE id = room_id)`,
+const LATEST_ID = scalar(
+  "SELECT id FROM imported WHERE id > 0 AND NOT undone ORDER BY id DESC LIMIT 1",
 );
 const LIVE = "FROM messages WHERE room_id = ? AND deleted = 0";
 const COUNTS = query<[all: number, kept: number]>(
@@ -55,7 +55,7 @@ const TO_UNDO = MESSAGES.where(
    ORDER BY client_message_id LIMIT ${ROWS_MAX}`,
 );
 const KEYS_OF = IMPORTED.where("id = ?");
-const LATEST_KEYS = IMPORTED.where(`id > 0 ORDER BY id DESC LIMIT ${ROWS_MAX}`);
+const LATEST_KEYS = IMPORTED.where(`id > 0 AND NOT undone ORDER BY id DESC LIMIT ${ROWS_MAX}`);
 const ANY_SIGN_IN = scalar("SELECT 1 FROM sessions WHERE account_id = ? LIMIT 1");
 
 /** One that has begun to lose its messages isn't searched again for those that stay. */
@@ -66,7 +66,7 @@ function roomStays({ db }: Rows, { id, isDefault }: RoomRow): boolean {
 /** A bot is in use once it has a token. */
 function accountStays(rows: Rows, account: AccountRow, hasToken: boolean): boolean {
   const isOurs = originOf(rows, account.id).source === Source.import;
-  return !isOurs || isInUse(account) || hasToken;
+  return !isOurs || isInUse(account) || hasToken || hasAccessDecision(rows, account);
 }
 
 const previewUndoImports = read("previewUndoImports", {
@@ -99,7 +99,11 @@ const previewUndoImports = read("previewUndoImports", {
           : "accounts"
       ] += 1;
     }
-    return { ...sum, heldRooms: db.number(HELD), roomNames: names.slice(0, NAMES_MAX) };
+    return {
+      ...sum,
+      heldRooms: db.all(HELD_IMPORTED_ROOMS).length,
+      roomNames: names.slice(0, NAMES_MAX),
+    };
   },
 });
 
@@ -118,17 +122,30 @@ const undoImports = write("undoImports", {
   },
   apply(context, owner) {
     const { state, db } = context;
-    if (db.number(HELD) > 0)
+    if (db.all(HELD_IMPORTED_ROOMS).length > 0)
       throw denied("An imported room is on legal hold, so nothing can be undone.", "legal_hold");
     const id = db.number(LATEST_ID);
-    const [room, account] = [state.room(id), state.account(id)];
-    if (room && !undoRoom(context, room, owner)) return {};
-    if (account?.deleted === false && !accountStays(state, account, state.signInsOf(id).length > 0))
-      eraseAccount(context, account);
-    db.delete(IMPORTED, room || account ? db.all(KEYS_OF, id) : latestOtherKeys(context));
+    const room = state.room(id);
+    const account = state.account(id);
+    if (account) undoAccount(context, account);
+    else if (!room) db.delete(IMPORTED, latestOtherKeys(context));
+    else if (undoRoom(context, room, owner)) db.delete(IMPORTED, db.all(KEYS_OF, id));
     return { done: id === 0 };
   },
 });
+
+function undoAccount(context: ApplyContext, account: AccountRow): void {
+  const { state, db } = context;
+  const keys = db.all(KEYS_OF, account.id);
+  if (hasAccessDecision(state, account)) {
+    for (const key of keys) db.update(IMPORTED, key, { undone: true });
+    return;
+  }
+  if (account.deleted || accountStays(state, account, state.signInsOf(account.id).length > 0))
+    keepInvitationPaused(context, account);
+  else eraseAccount(context, account);
+  db.delete(IMPORTED, keys);
+}
 
 /** Of files and of the stand-ins for missing roots, up to the next room or account. */
 function latestOtherKeys({ state, db }: ApplyContext): (typeof IMPORTED.blank)[] {

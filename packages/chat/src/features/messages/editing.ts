@@ -1,10 +1,12 @@
 // Editing and deleting messages.
+
 import { EditResponse, LIMITS, type Message, ParleyError } from "@parley/protocol";
 import { checkId, checkSeq, denied, ensure, isId, isWhole, tooLarge } from "../../checks.ts";
 import type { Feature } from "../../feature.ts";
 import { write } from "../../operation.ts";
 import { VERSIONS_0_1_0 } from "../../releases/0.1.0.ts";
 import { STATE_VERSION_0_2_0_EARLY } from "../../releases/0.2.0.ts";
+import { letsBotsModerate } from "../../releases/0.4.0.ts";
 import {
   authorityIn,
   checkNotBlocked,
@@ -142,6 +144,7 @@ const deleteMessages = write("delete", {
   apply(context, account, command) {
     const { state } = context;
     const { room, member } = authorityIn(context, command.roomId, account);
+    const mayModerate = isAdmin(member) && (!account.bot || letsBotsModerate(state));
     const rows: MessageRow[] = [];
     for (const seq of new Set(command.seqs)) {
       const row = state.messages.bySeq(room.id, seq);
@@ -149,7 +152,7 @@ const deleteMessages = write("delete", {
       if (row === undefined || (!isOwn && seq <= historyFloor(room, member))) {
         throw new ParleyError("MESSAGE_NOT_FOUND", `There is no message ${seq}.`);
       }
-      if (!isOwn && !isAdmin(member)) {
+      if (!isOwn && !mayModerate) {
         throw denied(`Message ${seq} is not yours.`);
       }
       if (!row.deleted) rows.push(row);

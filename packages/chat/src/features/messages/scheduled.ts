@@ -337,6 +337,9 @@ export const LATER_FEATURE: Feature = {
     db.delete(LATER, rows);
     if (rows.length > 0) changes.push(nextDueChange(db));
   },
+  onBotHandedOver(context, { id }) {
+    for (const row of context.db.all(LATER_OF_ACCOUNT, id)) discard(context, row);
+  },
   // People find their messages as not sent, and can send them themselves.
   onEpochBegun(context, { dropOverdue }) {
     for (const row of dropOverdue ? context.db.all(OVERDUE, context.dateMs) : [])

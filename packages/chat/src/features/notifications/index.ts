@@ -2,6 +2,6 @@
 // Other subjects and packages use only what is exported here.
 
 export { dueDigests, type Missed, missedMail } from "./digests.ts";
-export { type DueMail, dueMails, MAIL_PROBLEM } from "./mail-queue.ts";
+export { type DueMail, dueMails, MAIL_PROBLEM, mailAddress } from "./mail-queue.ts";
 export { SUBSCRIBED } from "./push.ts";
 export { type DuePush, type DuePushes, duePushes } from "./push-due.ts";

@@ -68,6 +68,12 @@ export const dueMails = internalRead(
     }),
 );
 
+/** Where the mail may go now; empty = nowhere. */
+export const mailAddress = internalRead("mailAddress", (rows, { mailId }: { mailId: number }) => {
+  const mail = rows.db.get(MAILS.byKey, mailId);
+  return mail ? addressFor(rows, mail) : "";
+});
+
 /** Refused if the mail is settled or goes elsewhere by now, and so must not be sent. */
 const addMailedLink = internalCommand("addMailedLink", {
   since: STATE_VERSION_0_3_0,
@@ -105,7 +111,7 @@ const settleMail = internalCommand("settleMail", {
 });
 
 export const MAIL_QUEUE_FEATURE: Feature = {
-  operations: [dueMails, addMailedLink, settleMail],
+  operations: [dueMails, mailAddress, addMailedLink, settleMail],
   tables: [erasedWithAccount(MAILS)],
   onAccessEnded: ({ db }, { id }) => db.delete(MAILS, db.all(MAILS_OF, id)),
   onClocksSet({ db, dateMs }) {

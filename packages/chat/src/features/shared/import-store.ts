@@ -1,10 +1,11 @@
 // What imports have brought, by the keys that it had elsewhere, and where its dates lie.
+
 import { ensure } from "../../checks.ts";
 import { onePer } from "../../collections.ts";
 import { query, scalar } from "../../sql/database.ts";
-import { int, rowId, Table, text } from "../../sql/table.ts";
+import { bool, int, rowId, Table, text } from "../../sql/table.ts";
 import { noRoom } from "../../state/access.ts";
-import type { Rows } from "../../state/context.ts";
+import type { ApplyContext, Rows } from "../../state/context.ts";
 import type { ChatState } from "../../state/state.ts";
 import {
   ACCOUNTS,
@@ -29,7 +30,13 @@ const RUNS_MAX = 8;
 export const IMPORTED = new Table("imported", {
   tag: 130,
   keyLength: 1,
-  columns: { sourceKey: text, id: int },
+  columns: {
+    sourceKey: text,
+    id: int,
+    /** Its import was undone, and it stays only so that the next one finds this account. */
+    undone: bool,
+  },
+  addedFrom: "undone",
   indexes: { imported_by_id: "(id)" },
 });
 
@@ -68,6 +75,10 @@ const dayOf = (ms: number) => Math.floor(ms / DAY_MS);
 /** 0 = the key is new. */
 export function importedAs({ db }: Rows, key: string): number {
   return db.get(IMPORTED.byKey, key)?.id ?? 0;
+}
+
+export function saveKey({ db }: ApplyContext, sourceKey: string, id: number): void {
+  db.put(IMPORTED, { sourceKey, id, undone: false });
 }
 
 export function wasImported({ db }: Rows, id: number): boolean {

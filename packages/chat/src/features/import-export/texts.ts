@@ -1,0 +1,9 @@
+// What the features of this subject say to people, by id.
+import { declareTexts } from "@parley/protocol";
+
+export const { english, texts } = declareTexts({
+  importHeldBot:
+    "{holder} holds the bot {name}, so it gets no private history. Adopt it, and import again.",
+  reassignManaged: "The directory knows the account {name}, so its history stays with it.",
+  reassignHeld: "A room with history of {name} is on legal hold, so nothing can be reassigned.",
+});

@@ -1,0 +1,19 @@
+// Where commands did otherwise in 0.4.0. Each of these holds until the state version rises.
+import { STATE_VERSION_0_5_0 } from "../state-version.ts";
+
+interface Versioned {
+  readonly stateVersion: number;
+}
+
+const isOf040 = ({ stateVersion }: Versioned): boolean => stateVersion < STATE_VERSION_0_5_0;
+
+/** An adopted bot kept its webhooks, and all that it had stored for others. */
+export const handsBotsOverPartly = isOf040;
+/** A token from OAuth counted as issued by whoever had consented. */
+export const attributesTokensToConsent = isOf040;
+/** A manifest could subscribe to events without the scope of their content. */
+export const letsEventsExceedScopes = isOf040;
+/** A bot that was a room's admin could delete anybody's message there. */
+export const letsBotsModerate = isOf040;
+/** Importing, undoing and reassigning ignored who held a bot, deactivations, ids and legal holds. */
+export const importsIgnoreAccess = isOf040;
