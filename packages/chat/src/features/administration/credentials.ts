@@ -23,17 +23,16 @@ import {
   CREDENTIALS,
   type CredentialRow,
   closeSignIn,
-  counts,
   credentialOf,
   dropUnconfirmed,
   IDENTITIES,
   ISSUED_BY,
+  isCredentialValid,
   Kind,
   mailboxOf,
   NO_LINK,
   noteOrigin,
   ORIGINS,
-  objectionTo,
   openConflicts,
   originOf,
   PROVISIONS,
@@ -41,6 +40,7 @@ import {
   pauseEmailUnless,
   Source,
   saveCredential,
+  whyPaused,
 } from "../identity/index.ts";
 import { validInvitesBy } from "../rooms/index.ts";
 
@@ -99,7 +99,7 @@ function issuedBy(rows: Rows, { id: issuerId }: AccountRow): Labelled[] {
     .sort((x, y) => Number(y.bot) - Number(x.bot))
     .slice(0, LISTED_MAX)
     .flatMap((account) => heldBy(rows, account))
-    .filter((one) => one.issuerId === issuerId && objectionTo(rows, one) === undefined);
+    .filter((one) => one.issuerId === issuerId && whyPaused(rows, one) === undefined);
   const invites = validInvitesBy(rows, issuerId).map(({ id, roomId, createdAtMs }) => ({
     ...{ ...CREDENTIALS.blank, kind: Kind.invite, id, issuerId, proof: Proof.admin },
     ...{ issuedAtMs: createdAtMs, label: publicName(rows, roomId) },
@@ -111,7 +111,7 @@ function credentialView(rows: Rows, credential: Labelled): Credential {
   const { id, issuedAtMs, label } = credential;
   const account = rows.account(credential.accountId);
   const issuer = rows.account(credential.issuerId);
-  const objection = account && objectionTo(rows, credential);
+  const objection = account && whyPaused(rows, credential);
   return {
     id,
     issuedAtMs,
@@ -160,7 +160,7 @@ function isOfUnknownIssuer(rows: Rows, { accountId, kind, proof }: Labelled): bo
 /** Whoever can sign in is asked to confirm their address, so that needs no admin. */
 function isStuck(rows: Rows, account: AccountRow, credential: Labelled): boolean {
   const isOwnAffair = credential.kind === Kind.email && isInUse(account);
-  return !isOwnAffair && objectionTo(rows, credential) !== undefined;
+  return !isOwnAffair && whyPaused(rows, credential) !== undefined;
 }
 
 function isGiven(rows: Rows, accountId: number): boolean {
@@ -199,8 +199,8 @@ function revokeIssuedBy(context: ApplyContext, { id }: AccountRow): void {
   for (const credential of db.all(ISSUED_BY, id)) {
     const { accountId, kind } = credential;
     const account = state.account(accountId);
-    if (account === undefined || objectionTo(state, credential) === undefined) continue;
-    if (account.linkHash && !counts(state, accountId, Kind.link))
+    if (account === undefined || whyPaused(state, credential) === undefined) continue;
+    if (account.linkHash && !isCredentialValid(state, accountId, Kind.link))
       state.saveAccount(account, NO_LINK);
     const isTheirPassword = kind === Kind.password && account.passwordHash !== "";
     for (const signIn of isTheirPassword ? state.signInsOf(accountId) : [])

@@ -41,14 +41,14 @@ import {
   managedBot,
   manages,
   notManaged,
-  objectionTo,
-  onWordOf,
   Proof,
+  provenanceFrom,
   readersOf,
   readsMore,
   saveBot,
   saveCredential,
   wasRemoved,
+  whyPaused,
 } from "../identity/index.ts";
 import { changeLater, LATER, type LaterRow } from "../messages/index.ts";
 import { exitRoom } from "../rooms/index.ts";
@@ -64,7 +64,7 @@ const KICKED = RoomRemovalReason.ROOM_REMOVAL_REASON_KICKED;
 function review(context: ApplyContext, credential: CredentialRow): void {
   const { state, db } = context;
   const [token, bot] = [state.signIn(credential.id), db.get(BOTS.byKey, credential.accountId)];
-  const paused = objectionTo(state, credential) !== undefined;
+  const paused = whyPaused(state, credential) !== undefined;
   if (bot === undefined || paused === credential.paused) return;
   saveCredential(context, { ...credential, paused });
   if (token !== undefined) setPaused(context, token, paused);
@@ -199,8 +199,8 @@ const keepWebhook = write("keepWebhook", {
     if (token === undefined || credentialKindOf(token) !== Kind.webhook)
       throw new ParleyError("SESSION_NOT_FOUND", "There is no such webhook.");
     if (!manages(state, keeper, token.accountId)) throw notManaged();
-    const kept = { ...tokenCredential(context, token), ...onWordOf(keeper), paused: false };
-    if (objectionTo(state, kept) !== undefined) throw denied("You were removed from its room.");
+    const kept = { ...tokenCredential(context, token), ...provenanceFrom(keeper), paused: false };
+    if (whyPaused(state, kept) !== undefined) throw denied("You were removed from its room.");
     issue(context, kept);
     setPaused(context, token, false);
   },
@@ -228,7 +228,7 @@ function attributeToMakers(context: ApplyContext): void {
         issuerId: makerId,
         ...(roomId !== 0 && { proof: Proof.admin }),
       };
-      if (objectionTo(state, credential) === undefined) saveCredential(context, credential);
+      if (whyPaused(state, credential) === undefined) saveCredential(context, credential);
     }
     for (const id of [...state.roomIdsOf(accountId)].sort((x, y) => x - y))
       removeBots(context, id, wasBannedSince);

@@ -42,7 +42,7 @@ import {
   managedBot,
   manages,
   notManaged,
-  onWordOf,
+  provenanceFrom,
 } from "../identity/index.ts";
 import { stopListening } from "./app-events.ts";
 import { texts } from "./texts.ts";
@@ -167,7 +167,7 @@ export function addToken(
   context.state.saveSignIn(token);
   context.changes.push(signInChange(token));
   const key = { accountId: botId, kind: credentialKindOf(token), id: token.id };
-  issue(context, { ...key, roomId, ...onWordOf(issuer) });
+  issue(context, { ...key, roomId, ...provenanceFrom(issuer) });
   return token;
 }
 

@@ -52,7 +52,7 @@ import {
   Kind,
   managedBot,
   normaliseNames,
-  onWordOf,
+  provenanceFrom,
   saveBot,
 } from "../identity/index.ts";
 import {
@@ -235,7 +235,7 @@ const updateBot = write("updateBot", {
       context.publishAccount(account);
     }
     const url = { accountId: botId, kind: Kind.requestUrl, paused: account.deactivated };
-    if (requestUrl) issue(context, { ...url, ...onWordOf(actor) });
+    if (requestUrl) issue(context, { ...url, ...provenanceFrom(actor) });
     const otherUrls = command.otherUrls?.urls.length ? encode(AppUrls, command.otherUrls) : null;
     saveBot(context, {
       ...bot,

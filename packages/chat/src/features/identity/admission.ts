@@ -1,4 +1,5 @@
-// Lets in somebody whom the identity provider vouches for: their account, role, groups and address.
+// Admits somebody who has signed in at the identity provider. It finds or creates their account,
+// and updates its role, groups and email address from the provider's claims.
 import {
   AccountRole,
   type FinishSignOnCommand,
@@ -29,7 +30,7 @@ import { IDENTITIES, PROVIDER, PROVISIONS } from "./identities.ts";
 import { MAILBOX_AT, mailboxOf, saveEmail } from "./mail-store.ts";
 import { createPerson, noteOrigin, originOf, Source } from "./origins.ts";
 import { orphanedRooms } from "./passwords.ts";
-import { conflictError, isOwnersWord, resolve } from "./resolver.ts";
+import { conflictError, hasOwnerSetEmailSinceLinking, resolve } from "./resolver.ts";
 import { pauseEmail, revokePassword } from "./revocation.ts";
 import { changeRole, type Flags, roleAct } from "./roles.ts";
 import { texts } from "./texts.ts";
@@ -38,6 +39,7 @@ import { numbered } from "./usernames.ts";
 
 const BY_PROVIDER = { issuerId: 0, proof: Proof.provider };
 
+/** The provider's claims. With `newAccount`, the person says a similar account isn't theirs. */
 type Person = { readonly identity: ProviderIdentity; readonly newAccount?: boolean } & Pick<
   FinishSignOnCommand,
   | ("username" | "usernameKey" | "displayName" | "email" | "unverifiedEmail")
@@ -45,11 +47,12 @@ type Person = { readonly identity: ProviderIdentity; readonly newAccount?: boole
 >;
 
 interface Admission {
-  /** Undefined = they get a new one. */
+  /** Undefined if the person gets a new account. */
   readonly account: AccountRow | undefined;
+  /** The account exists, and this sign-in links it to the provider. */
   readonly isAdopted: boolean;
-  /** Nobody has known their role so far. */
-  readonly isFirst: boolean;
+  /** The account is new or unused, or its role was provisional. This sign-in decides the role. */
+  readonly isFirstRole: boolean;
   readonly role: Flags;
 }
 
@@ -57,59 +60,66 @@ export function signOnFailed(message: ServerText): ParleyError {
   return new ParleyError("SIGN_ON_FAILED", message);
 }
 
-/** Throws the refusal, if there is one. */
-function admissionOf(rows: Rows, person: Person): Admission {
+/** Throws if the person is refused. It changes nothing, so a test sign-in can use it too. */
+function decideAdmission(rows: Rows, person: Person): Admission {
   const found = resolve(rows, person);
   if (found.kind === "conflict") throw conflictError("SIGN_ON_FAILED", found);
-  // A second account would part somebody from their history.
-  if (found.kind === "similar" && !person.newAccount) throw mayBeTheirs(found.account);
+  // Ask first, since a second account would separate the person from their messages.
+  if (found.kind === "similar" && !person.newAccount) throw similarAccountError(found.account);
   const account = found.kind === "similar" ? undefined : found.account;
   if (account?.deactivated) throw accountDeactivated(account);
+  // An account that the directory made a guest is one only until the provider tells its role.
   const awaitsRole = account?.guest && originOf(rows, account.id).roleSource === Source.directory;
-  const isFirst = account === undefined || !isInUse(account) || awaitsRole === true;
-  if (isFirst && person.needsGroups && !person.hasGroups) throw noGroups();
+  const isFirstRole = account === undefined || !isInUse(account) || awaitsRole === true;
+  if (isFirstRole && person.needsGroups && !person.hasGroups) throw missingGroupsError();
   // Any other guest stays one, since an admin may have meant it.
   const staysGuest = account?.guest === true && !awaitsRole && !person.admin;
-  const guest = Boolean(person.guest || (isFirst && person.isOutsider) || staysGuest);
+  const guest = Boolean(person.guest || (isFirstRole && person.isOutsider) || staysGuest);
   const admin = !guest && (person.admin ?? account?.admin ?? false);
-  return { account, isAdopted: found.kind === "adopted", isFirst, role: { guest, admin } };
+  return { account, isAdopted: found.kind === "adopted", isFirstRole, role: { guest, admin } };
 }
 
-export function mayBeTheirs({ username: named }: AccountRow): ParleyError {
+export function similarAccountError({ username: named }: AccountRow): ParleyError {
   const message = `There is already an account ${named}. If it is yours, sign in with its password and connect it in your settings, or ask the owner to give it your address.`;
   return new ParleyError("USERNAME_TAKEN", message, { named });
 }
 
-export function noGroups(): ParleyError {
+export function missingGroupsError(): ParleyError {
   return signOnFailed(texts.noGroups);
 }
 
-export function newAccount(context: ApplyContext, person: Person): AccountRow {
+export function createProviderAccount(context: ApplyContext, person: Person): AccountRow {
   if (context.state.instanceOwnerId === 0) throw signOnFailed(texts.teamFirst);
   const names = { ...numbered(context, person), displayName: person.displayName };
   return createPerson(context, { source: Source.provider }, names);
 }
 
+/** Returns the account to sign in to, or throws if the person is refused. */
 export function admit(context: ApplyContext, person: Person): AccountRow {
-  const { account: existing, isAdopted, isFirst, role } = admissionOf(context.state, person);
-  const account = existing ?? newAccount(context, person);
+  const {
+    account: existing,
+    isAdopted,
+    isFirstRole,
+    role,
+  } = decideAdmission(context.state, person);
+  const account = existing ?? createProviderAccount(context, person);
   if (isAdopted) noteInviter(context, credentialOf(context.state, account.id, Kind.email));
   if (isAdopted || existing === undefined) {
-    link(context, account, person.identity, BY_PROVIDER);
-    // Somebody else may have held it until now.
+    linkIdentity(context, account, person.identity, BY_PROVIDER);
+    // Somebody else, such as the admin who invited the account, may know its password.
     if (isAdopted) revokePassword(context, account);
     const action = existing ? "provider.link" : "account.create";
     record(context, { action, actor: PROVIDER, accountId: account.id });
   }
-  if (!account.owner) followRole(context, account, role, isFirst);
+  if (!account.owner) syncRole(context, account, role, isFirstRole);
   if (existing === undefined) context.tell("onAccountCreated", account);
   if (person.hasGroups) followClaims(context, account, person.groupIds);
-  followEmail(context, account, person.email);
+  syncEmail(context, account, person.email);
   return account;
 }
 
-/** It ends the password link, which an admin may know. */
-export function link(
+/** Lets the identity sign in to the account. Revokes the password link, which an admin may know. */
+export function linkIdentity(
   context: ApplyContext,
   account: AccountRow,
   identity: ProviderIdentity,
@@ -125,59 +135,68 @@ export function link(
   for (const room of orphaned) passOwnership(context, room);
 }
 
-function followRole(
+function syncRole(
   context: ApplyContext,
   account: AccountRow,
   role: Flags,
-  isFirst: boolean,
+  isFirstRole: boolean,
 ): void {
   const { state } = context;
   const wasGuest = account.guest;
-  if (isFirst && role.guest && !wasGuest) leaveUnaskedRooms(context, account);
+  if (isFirstRole && role.guest && !wasGuest) leaveAutomaticRooms(context, account);
   const isChanged = changeRole(context, account, role);
   if (isChanged) record(context, { ...roleAct(account.id, role), actor: PROVIDER });
   if (isChanged || originOf(state, account.id).roleSource === Source.directory)
     noteOrigin(context, account.id, { roleSource: Source.provider });
-  for (const room of isFirst && wasGuest ? unaskedRooms(context, account) : [])
+  for (const room of isFirstRole && wasGuest ? listAutomaticRooms(context, account) : [])
     joinUnasked(context, room, account);
 }
 
-function unaskedRooms({ state }: ApplyContext, account: AccountRow): RoomRow[] {
+/** The rooms that members join automatically, and guests don't. */
+function listAutomaticRooms({ state }: ApplyContext, account: AccountRow): RoomRow[] {
   return [...state.defaultRooms(), ...roomsByGroups(state, account)];
 }
 
-/** The account was made before its role was known. */
-export function leaveUnaskedRooms(context: ApplyContext, account: AccountRow): void {
+/** For an account that joined these rooms as a member, and turns out to be a guest's. */
+export function leaveAutomaticRooms(context: ApplyContext, account: AccountRow): void {
   const reason = RoomRemovalReason.ROOM_REMOVAL_REASON_LEFT;
-  for (const room of unaskedRooms(context, account)) {
+  for (const room of listAutomaticRooms(context, account)) {
     const member = context.state.member(room.id, account.id);
     if (member) exitRoom(context, { room, member }, account, reason, account.id);
   }
 }
 
-/** An address that the owner has set since is part of a recovery, and must not be undone. */
-function followEmail(context: ApplyContext, account: AccountRow, email: string): void {
+/** Stores the provider's address, except for the owner and those whom the directory manages. */
+function syncEmail(context: ApplyContext, account: AccountRow, email: string): void {
   const { state, db } = context;
   const { id } = account;
   if (email === "" || account.owner || db.get(PROVISIONS.byKey, id)) return;
   const holder = state.account(db.get(MAILBOX_AT, email)?.accountId ?? id);
-  // The provider had given it to that account before.
+  // The provider has reassigned the address, so it must no longer open its former account.
   if (holder?.linked && holder !== account) pauseEmail(context, holder);
-  if (holder !== account || isOwnersWord(state, account)) return;
-  const isProved = credentialOf(state, id, Kind.email).proof === Proof.provider;
-  if (!isProved || mailboxOf(state, id).email !== email)
+  if (holder !== account) return;
+  // An address that the owner has set is part of a recovery, which a sign-in must not undo.
+  if (hasOwnerSetEmailSinceLinking(state, account)) return;
+  const isFromProvider = credentialOf(state, id, Kind.email).proof === Proof.provider;
+  if (!isFromProvider || mailboxOf(state, id).email !== email)
     saveEmail(context, account, email, BY_PROVIDER);
 }
 
+/** What `admit` would do, for a test sign-in. */
 export const admissionPreview = internalRead("admissionPreview", (rows, person: Person) => {
-  const { account, isAdopted: adopted, role } = admissionOf(rows, person);
+  const { account, isAdopted: adopted, role } = decideAdmission(rows, person);
   const { username, displayName } = person;
   const shown = account ?? { ...ACCOUNTS.blank, username, displayName };
   const groups = person.groupIds.map((id) => groupOf(rows, id).name);
-  return { account: accountView(shown), adopted, role: roleOf({ ...shown, ...role }), groups };
+  return {
+    account: accountView(shown),
+    adopted,
+    role: toAccountRole({ ...shown, ...role }),
+    groups,
+  };
 });
 
-function roleOf({ owner, admin, guest }: AccountRow): AccountRole {
+function toAccountRole({ owner, admin, guest }: AccountRow): AccountRole {
   if (owner) return AccountRole.ACCOUNT_ROLE_OWNER;
   if (admin) return AccountRole.ACCOUNT_ROLE_ADMIN;
   return guest ? AccountRole.ACCOUNT_ROLE_GUEST : AccountRole.ACCOUNT_ROLE_MEMBER;

@@ -1,6 +1,9 @@
-// Who issued each credential, and the one rule that says whether it counts (P12, P13). Secrets stay
-// with their features, where a token is checked without a query. A credential without a row is
-// from before 0.4.0: its issuer is unknown, and it works.
+// A credential is a way into an account, such as a password, an email address or a bot's token.
+// Whoever issued one may know its secret, so it is valid only while that person may be trusted with
+// the account (P12, P13). This file records each issuer, and `whyPaused` is the rule.
+//
+// The secrets stay with their features, where a token is checked without a query. A credential
+// without a row is from before 0.4.0: its issuer is unknown, and it is valid.
 
 import {
   CredentialKind,
@@ -31,6 +34,7 @@ export const Kind = {
   requestUrl: CredentialKind.CREDENTIAL_KIND_REQUEST_URL,
 } as const;
 
+/** Who or what vouched for a credential. With `none`, it is paused until it is confirmed again. */
 export const Proof = {
   unknown: CredentialProof.CREDENTIAL_PROOF_UNSPECIFIED,
   none: CredentialProof.CREDENTIAL_PROOF_NONE,
@@ -45,7 +49,7 @@ export const Proof = {
   registration: CredentialProof.CREDENTIAL_PROOF_REGISTRATION,
 } as const;
 
-const OF_BOTS = `kind IN (${Kind.token}, ${Kind.webhook}, ${Kind.requestUrl})`;
+const IS_BOT_KIND = `kind IN (${Kind.token}, ${Kind.webhook}, ${Kind.requestUrl})`;
 
 export const CREDENTIALS = new Table("credentials", {
   tag: 160,
@@ -62,33 +66,36 @@ export const CREDENTIALS = new Table("credentials", {
     issuedAtMs: int,
     /** The room of a webhook. */
     roomId: int,
-    /** The rule's last answer for a bot's credential, which the access cache follows. */
+    /** For a bot's credential: the last result of `whyPaused`, stored for the access cache. */
     paused: bool,
   },
   indexes: {
     credentials_by_issuer: "(issuer_id) WHERE issuer_id <> account_id",
-    credentials_of_bots: `(issuer_id) WHERE ${OF_BOTS}`,
+    credentials_of_bots: `(issuer_id) WHERE ${IS_BOT_KIND}`,
   },
 });
 export type CredentialRow = Readonly<typeof CREDENTIALS.blank>;
 export const CREDENTIALS_OF = CREDENTIALS.where("account_id = ? ORDER BY kind, id");
-/** For other accounts than its own. A row may outlast its secret, until the next replaces it. */
+/** What somebody issued for other accounts. A row may remain after its secret was revoked. */
 export const ISSUED_BY = CREDENTIALS.where(
   "issuer_id = ? AND issuer_id <> account_id ORDER BY account_id, kind, id",
 );
 
 export const ISSUED_TO_BOTS = CREDENTIALS.where(
-  `issuer_id = ? AND ${OF_BOTS} ORDER BY account_id, kind, id`,
+  `issuer_id = ? AND ${IS_BOT_KIND} ORDER BY account_id, kind, id`,
 );
 
 export type Provenance = Pick<CredentialRow, "issuerId" | "proof">;
 
+/** Saving these fields revokes an account's password link. */
 export const NO_LINK = { linkHash: "", linkExpiresAtMs: 0, linkMakerId: 0 };
 
-export function onWordOf({ id, owner }: AccountRow): Provenance {
+/** The provenance of a credential that this person issues for another account. */
+export function provenanceFrom({ id, owner }: AccountRow): Provenance {
   return { issuerId: id, proof: owner ? Proof.owner : Proof.admin };
 }
 
+/** Returns a row with an unknown issuer and proof if none is stored. */
 export function credentialOf({ db }: Rows, accountId: number, kind: number, id = 0): CredentialRow {
   const unknown = { ...CREDENTIALS.blank, accountId, kind, id };
   return db.get(CREDENTIALS.byKey, accountId, kind, id) ?? unknown;
@@ -98,86 +105,107 @@ export function saveCredential({ state, db }: ApplyContext, credential: Credenti
   if (!recordsNoProvenance(state)) db.put(CREDENTIALS, credential);
 }
 
-type Draft = Provenance & Pick<CredentialRow, "accountId" | "kind"> & Partial<CredentialRow>;
+type NewCredential = Provenance &
+  Pick<CredentialRow, "accountId" | "kind"> &
+  Partial<CredentialRow>;
 
-function issuedNow({ revision, dateMs }: ApplyContext, draft: Draft): CredentialRow {
-  return { ...CREDENTIALS.blank, revision, issuedAtMs: dateMs, ...draft };
+function toCredentialRow(
+  { revision, dateMs }: ApplyContext,
+  credential: NewCredential,
+): CredentialRow {
+  return { ...CREDENTIALS.blank, revision, issuedAtMs: dateMs, ...credential };
 }
 
-/** Records a credential, in place of the last of its kind. */
-export function issue(context: ApplyContext, draft: Draft): void {
-  saveCredential(context, issuedNow(context, draft));
-  noteInviter(context, draft);
+/** Records a new credential. It replaces the account's earlier one of the same kind and id. */
+export function issue(context: ApplyContext, credential: NewCredential): void {
+  saveCredential(context, toCredentialRow(context, credential));
+  noteInviter(context, credential);
 }
 
-/** Whoever gives the way into an unused account decides who gets it. Its use has the last word. */
-export function noteInviter(context: ApplyContext, { accountId, issuerId, proof }: Draft): void {
+/**
+ * Records an admin who issues a credential for an unused account as its inviter, since they decide
+ * who gets it. Several admins may have done so, so this is called again for the one that is used.
+ */
+export function noteInviter(
+  context: ApplyContext,
+  { accountId, issuerId, proof }: NewCredential,
+): void {
   const account = context.state.account(accountId);
   if (proof === Proof.admin && account?.bot === false && !isInUse(account))
     noteOrigin(context, accountId, { inviterId: issuerId });
 }
 
-/** Throws unless what `issuer` is about to give the account would count. */
+/** Refuses an admin who wants to issue a credential for a claimed account. The owner may. */
 export function checkMayIssue(
   context: ApplyContext,
   issuer: AccountRow,
   { id: accountId }: AccountRow,
   action: string,
 ): void {
-  const credential = issuedNow(context, { accountId, kind: Kind.link, ...onWordOf(issuer) });
-  if (wouldGain(context.state, issuer, credential))
+  const { state, revision } = context;
+  if (!issuer.owner && isClaimedAccount(state, issuer, { accountId, revision }))
     throw denied(
       `Only the instance owner can ${action} an account that is in use, or for which private messages wait.`,
       "instance",
     );
 }
 
-/** The rule. It says why a credential does not count now, or gives undefined. */
-export function objectionTo(rows: Rows, credential: CredentialRow): ServerText | undefined {
+/** Returns why the credential can't be used now, or undefined if it is valid. */
+export function whyPaused(rows: Rows, credential: CredentialRow): ServerText | undefined {
   const { accountId, kind, issuerId, proof } = credential;
   const account = rows.account(accountId);
   const issuer = rows.account(issuerId);
   if (account === undefined || account.deactivated) return texts.pausedAccount;
   if (proof === Proof.none) return texts.pausedConfirm;
+  // Whoever reads the mailbox has a mailed link, so the link is as valid as the address.
   if (kind === Kind.link && proof === Proof.mailbox)
-    return objectionTo(rows, credentialOf(rows, accountId, Kind.email));
+    return whyPaused(rows, credentialOf(rows, accountId, Kind.email));
+  // No other account is known to have the secret.
   if (issuer === undefined || issuerId === accountId) return undefined;
   if (issuer.deleted || issuer.deactivated) return texts.pausedLeft;
   if (issuer.guest) return texts.pausedGuest;
-  const isOut = account.bot && wasRemoved(rows.memberRow(credential.roomId, issuerId));
-  if (account.bot) return isOut ? texts.pausedRemoved : undefined;
+  if (account.bot) {
+    // Only a webhook has a room. Somebody who was removed from it must not go on posting there.
+    const membership = rows.memberRow(credential.roomId, issuerId);
+    return wasRemoved(membership) ? texts.pausedRemoved : undefined;
+  }
   // The owner is trusted, so what they have issued outlasts their ownership.
   if (proof === Proof.owner) return undefined;
   if (!administers(issuer)) return texts.pausedNoAdmin;
-  return wouldGain(rows, issuer, credential) ? texts.pausedTaken : undefined;
+  return isClaimedAccount(rows, issuer, credential) ? texts.pausedTaken : undefined;
 }
 
-export function counts(rows: Rows, accountId: number, kind: number): boolean {
-  return objectionTo(rows, credentialOf(rows, accountId, kind)) === undefined;
+/** For the kinds of which an account has one. It does not check that the account has it. */
+export function isCredentialValid(rows: Rows, accountId: number, kind: number): boolean {
+  return whyPaused(rows, credentialOf(rows, accountId, kind)) === undefined;
 }
 
+/** Whether the member was kicked or banned, as opposed to having left. */
 export function wasRemoved(member: MemberRow | undefined): boolean {
   const isKicked = member?.removalReason === RoomRemovalReason.ROOM_REMOVAL_REASON_KICKED;
   return isKicked || member?.banned === true;
 }
 
-/** Whether an admin who used the credential would be in somebody else's place. */
-function wouldGain(
+/**
+ * Whether the account belongs to a particular person, or reads private messages that the issuer
+ * can't. An admin could use the credential themself, so theirs is not valid for such an account.
+ */
+function isClaimedAccount(
   rows: Rows,
   issuer: AccountRow,
-  { accountId, proof, revision }: CredentialRow,
+  { accountId, revision }: Pick<CredentialRow, "accountId" | "revision">,
 ): boolean {
   const account = rows.account(accountId);
-  if (proof === Proof.owner || account === undefined) return false;
+  if (account === undefined) return false;
   const isManaged = rows.db.get(PROVISIONS.byKey, accountId) !== undefined;
   const wasManaged = originOf(rows, accountId).source === Source.directory;
-  const isKnown = isManaged || wasManaged || wasImported(rows, accountId);
-  return isInUse(account) || isKnown || readsMore(rows, account, issuer, revision);
+  const isForKnownPerson = isManaged || wasManaged || wasImported(rows, accountId);
+  return isInUse(account) || isForKnownPerson || readsMore(rows, account, issuer, revision);
 }
 
 /**
- * Whether `account` reads a private room or conversation that `other` does not. What was shared
- * with it from `revision` on does not count: that is meant for whoever holds its invitation.
+ * Whether `account` reads a private room or conversation that `other` does not. Rooms that it
+ * joined from `revision` on are ignored: they were shared with whoever holds its invitation.
  */
 export function readsMore(
   rows: Rows,
@@ -186,9 +214,10 @@ export function readsMore(
   revision: number,
 ): boolean {
   return [...rows.roomIdsOf(account.id)].some((roomId) => {
-    const [room, own] = [rows.room(roomId), rows.memberRow(roomId, account.id)];
-    if (!room || !own || isPublic(room) || own.joinedRevision >= revision) return false;
-    const others = rows.memberRow(roomId, other.id);
-    return !others?.role || historyFloor(room, others) > historyFloor(room, own);
+    const room = rows.room(roomId);
+    const member = rows.memberRow(roomId, account.id);
+    if (!room || !member || isPublic(room) || member.joinedRevision >= revision) return false;
+    const otherMember = rows.memberRow(roomId, other.id);
+    return !otherMember?.role || historyFloor(room, otherMember) > historyFloor(room, member);
   });
 }

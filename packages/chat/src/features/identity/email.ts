@@ -21,7 +21,7 @@ import type { AccountRow } from "../../state/tables.ts";
 import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
 import { mayUsePassword, storedTeam } from "../shared/team-store.ts";
 import { settleConflict } from "./conflicts.ts";
-import { checkMayIssue, onWordOf } from "./credential-store.ts";
+import { checkMayIssue, provenanceFrom } from "./credential-store.ts";
 import { checkSignInIsStrong } from "./factor-checks.ts";
 import {
   askToConfirm,
@@ -109,7 +109,7 @@ const setEmail = write("setEmail", {
     const account = personOf(context, accountId);
     checkMayIssue(context, admin, account, "set the address of");
     checkEmailFree(context, email, accountId);
-    saveEmail(context, account, email, onWordOf(admin));
+    saveEmail(context, account, email, provenanceFrom(admin));
     if (admin.owner) noteOrigin(context, accountId, { formerSubject: "" });
     settleConflict(context, accountId);
   },

@@ -14,7 +14,7 @@ import type { ChatState } from "../../state/state.ts";
 import type { AccountRow } from "../../state/tables.ts";
 import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
 import { mayUsePassword, teamOf } from "../shared/team-store.ts";
-import { counts, credentialOf, Kind, Proof } from "./credential-store.ts";
+import { credentialOf, isCredentialValid, Kind, Proof } from "./credential-store.ts";
 import { PROVIDER_SIGN_INS } from "./identities.ts";
 import { texts } from "./texts.ts";
 
@@ -183,7 +183,7 @@ export function checkPasswordIsEnough(
 ): void {
   const { state, db } = context;
   checkPasswordsOn(state, account);
-  if (!counts(state, account.id, Kind.password)) throw denied(texts.passwordLeft);
+  if (!isCredentialValid(state, account.id, Kind.password)) throw denied(texts.passwordLeft);
   const factor = db.get(FACTORS.byKey, account.id);
   if (factor !== undefined) spendProof(context, factor, proof);
   else if (needsFactor(state, account)) {

@@ -4,7 +4,7 @@ import { internalRead } from "../../operation.ts";
 import { isPublic } from "../../state/access.ts";
 import { OWN_ROOMS } from "../../state/joins.ts";
 import { ACCOUNTS } from "../../state/tables.ts";
-import { counts, credentialOf, Kind } from "./credential-store.ts";
+import { credentialOf, isCredentialValid, Kind } from "./credential-store.ts";
 
 const ROOMS_MAX = 10;
 
@@ -20,7 +20,8 @@ export const invitationBy = internalRead(
   ): { invitation?: Invitation; passwordLinkEnded?: true } => {
     const account = rows.db.get(WITH_LINK, linkHash);
     const isCurrent = account !== undefined && account.linkExpiresAtMs > rows.time.ageMs;
-    if (!isCurrent || !counts(rows, account.id, Kind.link)) return { passwordLinkEnded: true };
+    if (!isCurrent || !isCredentialValid(rows, account.id, Kind.link))
+      return { passwordLinkEnded: true };
     if (account.passwordHash !== "") return {};
     const { issuerId } = credentialOf(rows, account.id, Kind.link);
     const issuer = issuerId === account.id ? undefined : rows.account(issuerId);

@@ -7,7 +7,7 @@ import { bool, int, rowId, Table, text } from "../../sql/table.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
 import type { AccountRow } from "../../state/tables.ts";
 import { checkLine, cleanLine, type Line } from "../../text.ts";
-import { counts, issue, Kind, Proof, type Provenance } from "./credential-store.ts";
+import { isCredentialValid, issue, Kind, Proof, type Provenance } from "./credential-store.ts";
 import { texts } from "./texts.ts";
 
 export const MAILBOXES = new Table("mailboxes", {
@@ -110,7 +110,7 @@ export function confirmedBy({ id }: AccountRow): Provenance {
 
 /** Where the account's links and digests may go; empty = nowhere. */
 export function usableEmail(rows: Rows, accountId: number): string {
-  return counts(rows, accountId, Kind.email) ? mailboxOf(rows, accountId).email : "";
+  return isCredentialValid(rows, accountId, Kind.email) ? mailboxOf(rows, accountId).email : "";
 }
 
 /** The address becomes the account's once the link that goes there is opened. */

@@ -25,8 +25,8 @@ import {
   credentialOf,
   Kind,
   NO_LINK,
-  onWordOf,
   Proof,
+  provenanceFrom,
   saveCredential,
 } from "./credential-store.ts";
 import { dropFactor } from "./factor-checks.ts";
@@ -102,7 +102,7 @@ const createAccount = write("createAccount", {
     const origin = { source: Source.admin, inviterId: admin.id };
     const account = createPerson(context, origin, { username, usernameKey, displayName, guest });
     const expiresAtMs = giveLink(context, admin, account, command);
-    if (email !== "") saveEmail(context, account, email, onWordOf(admin));
+    if (email !== "") saveEmail(context, account, email, provenanceFrom(admin));
     context.tell("onAccountCreated", account);
     return { account: accountView(account), created: true, expiresAtMs };
   },

@@ -33,15 +33,15 @@ import { checkLine, LINES, validatePassword, validateSecret } from "../../text.t
 import { passOwnership } from "../rooms/index.ts";
 import {
   checkMayIssue,
-  counts,
   credentialOf,
+  isCredentialValid,
   issue,
   Kind,
   NO_LINK,
   noteInviter,
-  onWordOf,
   Proof,
   type Provenance,
+  provenanceFrom,
 } from "./credential-store.ts";
 import { checkPasswordsOn } from "./factor-checks.ts";
 import {
@@ -121,7 +121,7 @@ const setPassword = logged("setPassword", ResetPasswordResponse, {
     checkPerson(target);
     const own = { issuerId: actor.id, proof: Proof.password };
     if (target !== actor) revokeAddedByPassword(context, target, { keepsEmail: false });
-    const provenance = target === actor ? own : onWordOf(actor);
+    const provenance = target === actor ? own : provenanceFrom(actor);
     replacePassword(context, target, { passwordHash, keepSessionId }, provenance);
   },
 });
@@ -173,7 +173,7 @@ export function giveLink(
   // An admin who came through the provider needs a first password for its outages.
   if (admin !== account || account.passwordHash !== "")
     checkMayIssue(context, admin, account, "make a password link for");
-  const expiresAtMs = saveWithLink(context, account, link, onWordOf(admin));
+  const expiresAtMs = saveWithLink(context, account, link, provenanceFrom(admin));
   // Each further attempt to mail one would replace it.
   dropLinkMails(context, account.id);
   return expiresAtMs;
@@ -276,7 +276,11 @@ function takeEmail(
 /** Throws unless the link works. */
 export function linkedAccount({ state, ageMs }: ApplyContext, secretHash: Uint8Array): AccountRow {
   const account = linksOf(state).get(hexOf(secretHash));
-  if (!account || account.linkExpiresAtMs <= ageMs || !counts(state, account.id, Kind.link))
+  if (
+    !account ||
+    account.linkExpiresAtMs <= ageMs ||
+    !isCredentialValid(state, account.id, Kind.link)
+  )
     throw new ParleyError("PASSWORD_LINK_NOT_FOUND", "This link is invalid or has expired.");
   checkPasswordsOn(state, account);
   return account;

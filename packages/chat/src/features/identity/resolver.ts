@@ -1,13 +1,18 @@
-// Says whose account a person has who arrives from the identity provider, the directory or an
-// import (P14). A stable id decides. An email address counts only where no id contradicts it, and a
-// name never does. It changes nothing, so a test sign-in asks it too.
+// Finds the account of a person who arrives from the identity provider, the directory (SCIM) or an
+// import (P14). A wrong match gives somebody another person's messages, so the order is strict:
+//
+// 1. A stable id decides.
+// 2. A valid email address matches, unless an id contradicts it. Addresses get reassigned.
+// 3. A username never matches. It only makes Parley ask.
+//
+// Nothing here changes the state, so a test sign-in and an import's plan can use it too.
 import { ParleyError, type ProviderIdentity, type Reason, type ServerText } from "@parley/protocol";
 import { scalar } from "../../sql/database.ts";
 import type { Rows } from "../../state/context.ts";
 import type { AccountRow } from "../../state/tables.ts";
 import { importedAs } from "../shared/import-store.ts";
 import { mayUsePassword, storedTeam } from "../shared/team-store.ts";
-import { counts, credentialOf, Kind, Proof } from "./credential-store.ts";
+import { credentialOf, isCredentialValid, Kind, Proof } from "./credential-store.ts";
 import {
   IDENTITIES,
   IDENTITY,
@@ -27,11 +32,16 @@ export type Arrival = { readonly email: string; readonly usernameKey: string } &
 
 export type Resolution =
   | { readonly kind: "new"; readonly account?: undefined }
-  /** Known: it is theirs already. Adopted: it waits for them. Similar: a person has to say. */
-  | { readonly kind: "known" | "adopted" | "similar"; readonly account: AccountRow }
+  /** The account is already connected to this source. It may be deactivated. */
+  | { readonly kind: "known"; readonly account: AccountRow }
+  /** The account is this person's, and the caller should connect it to this source. */
+  | { readonly kind: "adopted"; readonly account: AccountRow }
+  /** The account may be this person's. They, or the owner, have to decide. */
+  | { readonly kind: "similar"; readonly account: AccountRow }
+  /** The facts contradict each other. The person is refused until the owner corrects them. */
   | { readonly kind: "conflict"; readonly account: AccountRow; readonly why: Conflict };
 
-const ANY_MATCH = scalar(
+const ANY_SHARED_ID = scalar(
   `SELECT 1 FROM identities i CROSS JOIN provisions p ON p.account_id = i.account_id
    WHERE i.account_id > 0 AND p.external_id = i.object_id LIMIT 1`,
 );
@@ -42,10 +52,10 @@ const CONFLICTS = {
   disconnected: texts.formerId,
   otherExternalId: texts.externalId,
   owner: texts.ownersAccount,
-  leaver: texts.deactivatedEmail,
-  unproved: texts.unconfirmedEmail,
-  unverified: texts.waitingEmail,
-  namesake: texts.maybeTheirs,
+  deactivated: texts.deactivatedEmail,
+  unconfirmedEmail: texts.unconfirmedEmail,
+  unverifiedByProvider: texts.waitingEmail,
+  sameUsername: texts.maybeTheirs,
 };
 export type Conflict = keyof typeof CONFLICTS;
 
@@ -56,7 +66,10 @@ export function conflictError(
   return new ParleyError(reason, CONFLICTS[why]({ name: named }), { subject: "conflict", named });
 }
 
-/** The state holds a conflict in English alone. Undefined if the account was renamed since. */
+/**
+ * Finds the translatable text of a conflict, which the state stores only in English. Returns
+ * undefined if the account has been renamed since.
+ */
 export function findConflictText(english: string, account: AccountRow): ServerText | undefined {
   return Object.values(CONFLICTS)
     .map((withValues) => withValues({ name: account.username }))
@@ -67,123 +80,164 @@ const NEW = { kind: "new" } as const;
 const conflict = (account: AccountRow, why: Conflict) =>
   ({ kind: "conflict", account, why }) as const;
 
+/** The accounts that have the arriving person's email address and username. */
+interface Candidates {
+  readonly byEmail: AccountRow | undefined;
+  readonly byUsername: AccountRow | undefined;
+}
+
 export function resolve(rows: Rows, arrival: Arrival): Resolution {
-  const addressee = holderOf(rows, rows.db.get(MAILBOX_AT, arrival.email));
+  const byEmail = findAccount(rows, rows.db.get(MAILBOX_AT, arrival.email));
   const named = rows.accountByKey(arrival.usernameKey);
-  const hints = { addressee, namesake: named?.bot ? undefined : named };
-  if ("identity" in arrival) return fromProvider(rows, arrival, hints);
-  if ("externalId" in arrival) return fromDirectory(rows, arrival.externalId, hints);
-  return fromImport(rows, arrival, hints);
+  const candidates = { byEmail, byUsername: named?.bot ? undefined : named };
+  if ("identity" in arrival) return resolveFromProvider(rows, arrival, candidates);
+  if ("externalId" in arrival) return resolveFromDirectory(rows, arrival.externalId, candidates);
+  return resolveFromImport(rows, arrival, candidates);
 }
 
-type Hints = Record<"addressee" | "namesake", AccountRow | undefined>;
-
-function holderOf(rows: Rows, row: { accountId: number } | undefined): AccountRow | undefined {
-  return row && rows.account(row.accountId);
-}
-
-function isManaged({ db }: Rows, { id }: AccountRow): boolean {
-  return db.get(PROVISIONS.byKey, id) !== undefined;
-}
-
-function formerlyManaged(rows: Rows, externalId: string): AccountRow | undefined {
-  return holderOf(rows, rows.db.get(BY_FORMER_ID, externalId));
-}
-
-export function linkedTo(
-  rows: Rows,
-  { issuer, subject }: ProviderIdentity,
-): AccountRow | undefined {
-  return holderOf(rows, rows.db.get(IDENTITY, issuer, subject));
-}
-
-/** Somebody at this provider has it. */
-export function isClaimed({ db }: Rows, { id }: AccountRow, { issuer }: ProviderIdentity): boolean {
-  return db.get(IDENTITIES.byKey, id)?.issuer === issuer;
-}
-
-function fromProvider(
+function resolveFromProvider(
   rows: Rows,
   { identity, unverifiedEmail = "" }: Extract<Arrival, { identity: unknown }>,
-  { addressee, namesake }: Hints,
+  { byEmail, byUsername }: Candidates,
 ): Resolution {
-  const managed = holderOf(rows, rows.db.get(PROVISION_BY_ID, identity.objectId));
-  // The directory's deactivation counts even if 0.3.0 linked the identity to a second account.
-  const own = managed?.deactivated ? managed : linkedTo(rows, identity);
-  if (own !== undefined) return { kind: "known", account: own };
-  const unverified = holderOf(rows, rows.db.get(MAILBOX_AT, unverifiedEmail));
-  const byId = managed ?? formerlyManaged(rows, identity.objectId);
+  const managed = findAccount(rows, rows.db.get(PROVISION_BY_ID, identity.objectId));
+  // The directory's deactivation applies even if 0.3.0 linked the identity to a second account.
+  const known = managed?.deactivated ? managed : findLinkedAccount(rows, identity);
+  if (known !== undefined) return { kind: "known", account: known };
+  const byId = managed ?? findDeletedByDirectory(rows, identity.objectId);
+  // The caller refuses a deactivated account. Otherwise a leaver would get a new one.
   if (byId?.deactivated) return { kind: "known", account: byId };
-  const account = byId ?? addressee ?? unverified;
+
+  // An unverified address never opens an account. It only stops a second one from being made.
+  const byUnverifiedEmail = findAccount(rows, rows.db.get(MAILBOX_AT, unverifiedEmail));
+  const account = byId ?? byEmail ?? byUnverifiedEmail;
   if (account === undefined) {
-    const isOpen = namesake !== undefined && !isClaimed(rows, namesake, identity);
-    return isOpen ? { kind: "similar", account: namesake } : NEW;
+    const mayBeTheirs = byUsername && !hasIdentityAtProvider(rows, byUsername, identity);
+    return mayBeTheirs ? { kind: "similar", account: byUsername } : NEW;
   }
-  if (account.deactivated) return conflict(account, "leaver");
-  if (isClaimed(rows, account, identity))
-    return account === unverified ? NEW : conflict(account, "otherId");
+  if (account.deactivated) return conflict(account, "deactivated");
+  if (hasIdentityAtProvider(rows, account, identity))
+    return account === byUnverifiedEmail ? NEW : conflict(account, "otherId");
   // The owner's account is never adopted, or the provider's admin could take over the instance.
   if (account.owner)
     return account === byId ? conflict(account, "owner") : { kind: "similar", account };
   if (account === byId) return { kind: "adopted", account };
-  if (hasOtherDirectoryId(rows, account)) return conflict(account, "otherDirectoryId");
-  // Whoever can use their password should connect with it, since adoption ends it.
-  const hasPassword = account.passwordHash !== "" && mayUsePassword(storedTeam(rows), account);
-  const isMeant = mailboxOf(rows, account.id).mapped || !hasPassword;
+  return resolveByEmailAlone(rows, account, identity, byEmail !== undefined);
+}
+
+/** The account has the address that the provider sent, but no id says that it is this person's. */
+function resolveByEmailAlone(
+  rows: Rows,
+  account: AccountRow,
+  identity: ProviderIdentity,
+  isVerifiedByProvider: boolean,
+): Resolution {
+  const externalId = rows.db.get(PROVISIONS.byKey, account.id)?.externalId;
+  if (externalId && directoryUsesProviderIds(rows)) return conflict(account, "otherDirectoryId");
+  // Adoption revokes the password. So somebody who can use theirs has to connect with it, unless
+  // an admin or the directory assigned the address for this purpose.
+  const canUsePassword = account.passwordHash !== "" && mayUsePassword(storedTeam(rows), account);
+  const isAdoptable = mailboxOf(rows, account.id).mapped || !canUsePassword;
   const { formerSubject } = originOf(rows, account.id);
-  if (isMeant && formerSubject !== "" && formerSubject !== identity.subject)
+  // Otherwise an admin could disconnect an account, and so pass it to the address's next holder.
+  if (isAdoptable && formerSubject !== "" && formerSubject !== identity.subject)
     return conflict(account, "disconnected");
-  if (isMeant && counts(rows, account.id, Kind.email))
-    return addressee ? { kind: "adopted", account } : conflict(account, "unverified");
-  const isStuck = !hasPassword || isManaged(rows, account);
-  return isStuck ? conflict(account, "unproved") : { kind: "similar", account };
-}
-
-/** Some directories send ids of their own. One match shows that this one sends the provider's. */
-function hasOtherDirectoryId({ db }: Rows, { id }: AccountRow): boolean {
-  return Boolean(db.get(PROVISIONS.byKey, id)?.externalId) && db.number(ANY_MATCH) === 1;
-}
-
-function fromDirectory(rows: Rows, externalId: string, { addressee, namesake }: Hints): Resolution {
-  const same = holderOf(rows, rows.db.get(IDENTITY_BY_OBJECT, externalId));
-  if (same !== undefined)
-    return { kind: isManaged(rows, same) ? "known" : "adopted", account: same };
-  // An id of the directory's own, such as a nickname, may go to a newcomer.
-  const former = formerlyManaged(rows, externalId);
-  if (former?.linked === false && rows.db.number(ANY_MATCH) === 1)
-    return { kind: "adopted", account: former };
-  if (addressee === undefined) {
-    const isOpen = namesake?.deactivated === false && !isManaged(rows, namesake);
-    return isOpen && mailboxOf(rows, namesake.id).email === ""
-      ? conflict(namesake, "namesake")
-      : NEW;
+  if (isAdoptable && isCredentialValid(rows, account.id, Kind.email)) {
+    if (!isVerifiedByProvider) return conflict(account, "unverifiedByProvider");
+    return { kind: "adopted", account };
   }
-  if (isManaged(rows, addressee)) return { kind: "known", account: addressee };
-  if (addressee.deactivated) return conflict(addressee, "leaver");
-  const hasOtherId = addressee.linked && externalId !== "" && !isOwnersWord(rows, addressee);
-  if (hasOtherId) return conflict(addressee, "otherExternalId");
-  if (!counts(rows, addressee.id, Kind.email)) return conflict(addressee, "unproved");
-  return { kind: "adopted", account: addressee };
+  const needsOwner = !canUsePassword || isManagedByDirectory(rows, account);
+  return needsOwner ? conflict(account, "unconfirmedEmail") : { kind: "similar", account };
 }
 
-/** The owner has set the account's address since its identity was connected. */
-export function isOwnersWord(rows: Rows, { id }: AccountRow): boolean {
-  const { proof, revision } = credentialOf(rows, id, Kind.email);
-  const isNewer = revision > credentialOf(rows, id, Kind.identity).revision;
-  return proof === Proof.owner && isNewer && counts(rows, id, Kind.email);
+function resolveFromDirectory(
+  rows: Rows,
+  externalId: string,
+  { byEmail, byUsername }: Candidates,
+): Resolution {
+  const byId = findAccount(rows, rows.db.get(IDENTITY_BY_OBJECT, externalId));
+  if (byId !== undefined)
+    return { kind: isManagedByDirectory(rows, byId) ? "known" : "adopted", account: byId };
+  // A deleted user gets their account back only by an id of the provider. An id of the directory's
+  // own, such as a nickname, may have been given to a newcomer.
+  const deleted = findDeletedByDirectory(rows, externalId);
+  if (deleted?.linked === false && directoryUsesProviderIds(rows))
+    return { kind: "adopted", account: deleted };
+  if (byEmail === undefined) {
+    // Without an address, nothing tells whether the account with this username is the same person.
+    const mayBeTheirs =
+      byUsername?.deactivated === false &&
+      !isManagedByDirectory(rows, byUsername) &&
+      mailboxOf(rows, byUsername.id).email === "";
+    return mayBeTheirs ? conflict(byUsername, "sameUsername") : NEW;
+  }
+  if (isManagedByDirectory(rows, byEmail)) return { kind: "known", account: byEmail };
+  if (byEmail.deactivated) return conflict(byEmail, "deactivated");
+  const signsInWithOtherId = byEmail.linked && externalId !== "";
+  if (signsInWithOtherId && !hasOwnerSetEmailSinceLinking(rows, byEmail))
+    return conflict(byEmail, "otherExternalId");
+  if (!isCredentialValid(rows, byEmail.id, Kind.email))
+    return conflict(byEmail, "unconfirmedEmail");
+  return { kind: "adopted", account: byEmail };
 }
 
-/** An import adopts only what the owner confirms. */
-function fromImport(
+/** Never adopts: an address or a username only suggests an account, which the owner confirms. */
+function resolveFromImport(
   rows: Rows,
   { importKey, email }: Extract<Arrival, { importKey: string }>,
-  { addressee, namesake }: Hints,
+  { byEmail, byUsername }: Candidates,
 ): Resolution {
   const known = rows.account(importedAs(rows, importKey));
   if (known !== undefined) return { kind: "known", account: known };
-  const stored = namesake ? mailboxOf(rows, namesake.id).email : "";
-  const hasOtherAddress = email !== "" && stored !== "" && stored !== email;
-  const isProved = addressee && (addressee.deactivated || counts(rows, addressee.id, Kind.email));
-  const account = isProved ? addressee : hasOtherAddress ? undefined : namesake;
-  return account ? { kind: "similar", account } : NEW;
+  // A deactivated account has no valid address, but a leaver must not get a second, active account.
+  if (byEmail && (byEmail.deactivated || isCredentialValid(rows, byEmail.id, Kind.email)))
+    return { kind: "similar", account: byEmail };
+  if (byUsername === undefined) return NEW;
+  const storedEmail = mailboxOf(rows, byUsername.id).email;
+  const hasOtherEmail = email !== "" && storedEmail !== "" && storedEmail !== email;
+  return hasOtherEmail ? NEW : { kind: "similar", account: byUsername };
+}
+
+function findAccount(rows: Rows, row: { accountId: number } | undefined): AccountRow | undefined {
+  return row && rows.account(row.accountId);
+}
+
+export function findLinkedAccount(
+  rows: Rows,
+  { issuer, subject }: ProviderIdentity,
+): AccountRow | undefined {
+  return findAccount(rows, rows.db.get(IDENTITY, issuer, subject));
+}
+
+/** The account that had this id until the directory deleted its user. */
+function findDeletedByDirectory(rows: Rows, externalId: string): AccountRow | undefined {
+  return findAccount(rows, rows.db.get(BY_FORMER_ID, externalId));
+}
+
+function isManagedByDirectory({ db }: Rows, { id }: AccountRow): boolean {
+  return db.get(PROVISIONS.byKey, id) !== undefined;
+}
+
+/** Whether the account is linked to anybody at the provider that this identity comes from. */
+export function hasIdentityAtProvider(
+  { db }: Rows,
+  { id }: AccountRow,
+  { issuer }: ProviderIdentity,
+): boolean {
+  return db.get(IDENTITIES.byKey, id)?.issuer === issuer;
+}
+
+/**
+ * Some directories send ids of their own, which can't be compared with the provider's. One account
+ * that has the same id in both shows that this directory sends the provider's.
+ */
+function directoryUsesProviderIds({ db }: Rows): boolean {
+  return db.number(ANY_SHARED_ID) === 1;
+}
+
+/** The owner settles a conflict, or recovers an account, by setting its email address again. */
+export function hasOwnerSetEmailSinceLinking(rows: Rows, { id }: AccountRow): boolean {
+  const { proof, revision } = credentialOf(rows, id, Kind.email);
+  const isNewer = revision > credentialOf(rows, id, Kind.identity).revision;
+  return proof === Proof.owner && isNewer && isCredentialValid(rows, id, Kind.email);
 }

@@ -168,7 +168,7 @@ function subjectOf(rows: Rows, command: ProvisionPersonCommand): AccountRow | un
   }
   const found = resolve(rows, { externalId, email, usernameKey });
   if (found.kind === "conflict")
-    throw conflictError(found.why === "namesake" ? "USERNAME_TAKEN" : "EMAIL_TAKEN", found);
+    throw conflictError(found.why === "sameUsername" ? "USERNAME_TAKEN" : "EMAIL_TAKEN", found);
   if (found.kind !== "known") return found.account;
   throw mailboxOf(rows, found.account.id).email === email ? emailTaken() : duplicate();
 }

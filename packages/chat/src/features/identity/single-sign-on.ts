@@ -24,7 +24,7 @@ import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
 import { checkLine, LINES, type Line, validateSecret, validateShown } from "../../text.ts";
 import { record } from "../shared/audit-log.ts";
 import { CACHED_USER_GROUPS } from "../shared/user-group-store.ts";
-import { admissionPreview, admit, link, signOnFailed } from "./admission.ts";
+import { admissionPreview, admit, linkIdentity, signOnFailed } from "./admission.ts";
 import { reportingConflict } from "./conflicts.ts";
 import { Proof } from "./credential-store.ts";
 import { checkSignInIsStrong } from "./factor-checks.ts";
@@ -37,7 +37,7 @@ import {
 } from "./identities.ts";
 import { checkEmail, validateEmail } from "./mail-store.ts";
 import { Source } from "./origins.ts";
-import { isClaimed, linkedTo } from "./resolver.ts";
+import { findLinkedAccount, hasIdentityAtProvider } from "./resolver.ts";
 import {
   checkToken,
   checkTokenUnused,
@@ -215,13 +215,13 @@ export function connect(
   command: LinkProviderCommand,
 ): void {
   const { identity } = command as Identified<typeof command>;
-  const holder = linkedTo(context.state, identity);
+  const holder = findLinkedAccount(context.state, identity);
   if (holder === account) return;
-  if (holder !== undefined || isClaimed(context.state, account, identity)) {
+  if (holder !== undefined || hasIdentityAtProvider(context.state, account, identity)) {
     const { username } = holder ?? account;
     throw signOnFailed(texts.alreadyConnected({ name: username }));
   }
-  link(context, account, identity, { issuerId: account.id, proof: Proof.password });
+  linkIdentity(context, account, identity, { issuerId: account.id, proof: Proof.password });
 }
 
 const BY_SESSION = PROVIDER_SIGN_INS.where("provider_session = ?");

@@ -7,8 +7,8 @@ import type { ApplyContext, Rows } from "../../state/context.ts";
 import type { ChatState } from "../../state/state.ts";
 import type { AccountRow } from "../../state/tables.ts";
 import {
-  counts,
   credentialOf,
+  isCredentialValid,
   Kind,
   mailboxOf,
   NO_LINK,
@@ -51,7 +51,7 @@ export function hasAccessDecision(rows: Rows, account: AccountRow): boolean {
   if (account.deleted || (account.deactivated && account.changedRevision > account.id)) return true;
   // Any other account stays anyway, and undoing is how the owner takes a wrong match back.
   if (source !== Source.import) return false;
-  const isAddressPaused = !account.deactivated && !counts(rows, account.id, Kind.email);
+  const isAddressPaused = !account.deactivated && !isCredentialValid(rows, account.id, Kind.email);
   return hasDirectoryId(rows, account) || roleSource !== Source.import || isAddressPaused;
 }
 
@@ -59,15 +59,15 @@ export function hasAccessDecision(rows: Rows, account: AccountRow): boolean {
 export function keepInvitationPaused(context: ApplyContext, account: AccountRow): void {
   const { state } = context;
   if (importsIgnoreAccess(state)) return;
-  if (account.linkHash && !counts(state, account.id, Kind.link))
+  if (account.linkHash && !isCredentialValid(state, account.id, Kind.link))
     state.saveAccount(account, NO_LINK);
-  if (!counts(state, account.id, Kind.email)) pauseEmail(context, account);
+  if (!isCredentialValid(state, account.id, Kind.email)) pauseEmail(context, account);
 }
 
 /** Whether an admin's link or address leads into the account now. */
 export function isInvitedByAdmin(rows: Rows, { id, linkHash }: AccountRow): boolean {
   const works = (kind: number) =>
-    credentialOf(rows, id, kind).proof === Proof.admin && counts(rows, id, kind);
+    credentialOf(rows, id, kind).proof === Proof.admin && isCredentialValid(rows, id, kind);
   return (
     (linkHash !== "" && works(Kind.link)) || (mailboxOf(rows, id).email !== "" && works(Kind.email))
   );
@@ -85,5 +85,5 @@ export function takesImportedAddress(rows: Rows, { id }: AccountRow): boolean {
  */
 export function isAddressFitToExport(rows: Rows, { id, deactivated }: AccountRow): boolean {
   const isAdminsWord = credentialOf(rows, id, Kind.email).proof === Proof.admin;
-  return deactivated || (counts(rows, id, Kind.email) && !isAdminsWord);
+  return deactivated || (isCredentialValid(rows, id, Kind.email) && !isAdminsWord);
 }

@@ -63,8 +63,8 @@ import {
   mailboxOf,
   normaliseNames,
   numbered,
-  onWordOf,
   pauseEmail,
+  provenanceFrom,
   Source,
   saveBot,
   saveEmail,
@@ -148,7 +148,7 @@ const importPerson = write("importPerson", {
     // Until somebody uses the account, a later export knows better.
     if (!isInUse(account) && !account.owner) {
       if (takesAddress(state, account, command)) {
-        saveEmail(context, account, email, onWordOf(owner));
+        saveEmail(context, account, email, provenanceFrom(owner));
         // It may have gone to a newcomer.
         if (account.deactivated) pauseEmail(context, account);
       }

@@ -7,11 +7,11 @@ import {
 } from "@parley/protocol";
 import { accountDeactivated, ensure, noAccount } from "../../../checks.ts";
 import {
-  leaveUnaskedRooms,
-  link,
-  mayBeTheirs,
-  newAccount,
-  noGroups,
+  createProviderAccount,
+  leaveAutomaticRooms,
+  linkIdentity,
+  missingGroupsError,
+  similarAccountError,
 } from "../../../features/identity/admission.ts";
 import { NO_LINK, Proof } from "../../../features/identity/credential-store.ts";
 import {
@@ -31,7 +31,7 @@ import {
 } from "../../../features/identity/mail-store.ts";
 import { setActive } from "../../../features/identity/manage-accounts.ts";
 import { createPerson, Source } from "../../../features/identity/origins.ts";
-import { isClaimed, linkedTo } from "../../../features/identity/resolver.ts";
+import { findLinkedAccount, hasIdentityAtProvider } from "../../../features/identity/resolver.ts";
 import { changeRole, roleAct } from "../../../features/identity/roles.ts";
 import { checkDirectory, provisionAfter } from "../../../features/identity/scim.ts";
 import { checkTokenUnused, openSignIn } from "../../../features/identity/sign-ins.ts";
@@ -61,14 +61,14 @@ export const ARRIVALS: EarlierRules = {
       const existing = existingAccount(context, command);
       if (existing?.deactivated) throw accountDeactivated(existing);
       const isFirst = existing === undefined || !isInUse(existing);
-      if (isFirst && command.needsGroups && !command.hasGroups) throw noGroups();
+      if (isFirst && command.needsGroups && !command.hasGroups) throw missingGroupsError();
       const account = existing ?? newSignedOn(context, command);
-      if (linkedTo(context.state, identity) !== account) {
-        link(context, account, identity, BY_PROVIDER);
+      if (findLinkedAccount(context.state, identity) !== account) {
+        linkIdentity(context, account, identity, BY_PROVIDER);
         const action = existing ? "provider.link" : "account.create";
         record(context, { action, actor: PROVIDER, accountId: account.id });
       }
-      if (isFirst && command.guest && !account.guest) leaveUnaskedRooms(context, account);
+      if (isFirst && command.guest && !account.guest) leaveAutomaticRooms(context, account);
       followRole(context, account, command);
       if (existing === undefined) context.tell("onAccountCreated", account);
       if (command.hasGroups) followClaims(context, account, command.groupIds);
@@ -131,8 +131,8 @@ function existingAccount(
   const meant =
     db.get(PROVISION_BY_ID, identity.objectId) ?? (mailbox?.mapped ? mailbox : undefined);
   const account = meant && state.liveAccount(meant.accountId);
-  const waits = account?.owner === false && !isClaimed(state, account, identity);
-  return linkedTo(state, identity) ?? (waits ? account : undefined);
+  const waits = account?.owner === false && !hasIdentityAtProvider(state, account, identity);
+  return findLinkedAccount(state, identity) ?? (waits ? account : undefined);
 }
 
 function newSignedOn(context: ApplyContext, command: FinishSignOnCommand): AccountRow {
@@ -143,12 +143,12 @@ function newSignedOn(context: ApplyContext, command: FinishSignOnCommand): Accou
   if (
     state.instanceOwnerId !== 0 &&
     similar?.bot === false &&
-    !isClaimed(state, similar, person.identity)
+    !hasIdentityAtProvider(state, similar, person.identity)
   ) {
     if (addressee?.deactivated) throw accountDeactivated(addressee);
-    if (!command.newAccount) throw mayBeTheirs(similar);
+    if (!command.newAccount) throw similarAccountError(similar);
   }
-  return newAccount(context, person);
+  return createProviderAccount(context, person);
 }
 
 /** A guest stays one, since an admin may have meant it. */

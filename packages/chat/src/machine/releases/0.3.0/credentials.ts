@@ -2,7 +2,7 @@
 // had a known issuer. A recovery ended only the password and the sign-ins.
 import { LIMITS } from "@parley/protocol";
 import { checkRank } from "../../../checks.ts";
-import { NO_LINK, onWordOf, Proof } from "../../../features/identity/credential-store.ts";
+import { NO_LINK, Proof, provenanceFrom } from "../../../features/identity/credential-store.ts";
 import { dropFactor } from "../../../features/identity/factor-checks.ts";
 import { PROVISIONS } from "../../../features/identity/identities.ts";
 import {
@@ -93,7 +93,7 @@ export const CREDENTIALS: EarlierRules = {
       const fields = { username, usernameKey, displayName, guest };
       const account = createPerson(context, { source: Source.admin }, fields);
       const expiresAtMs = giveLink(context, admin, account, command);
-      if (email !== "") saveEmail(context, account, email, onWordOf(admin));
+      if (email !== "") saveEmail(context, account, email, provenanceFrom(admin));
       context.tell("onAccountCreated", account);
       return { account: accountView(account), created: true, expiresAtMs };
     },
@@ -126,7 +126,7 @@ export const CREDENTIALS: EarlierRules = {
       const account = personOf(context, accountId);
       checkMayTake(context, admin, account, "set the address of");
       checkEmailFree(context, email, accountId);
-      saveEmail(context, account, email, onWordOf(admin));
+      saveEmail(context, account, email, provenanceFrom(admin));
       if (!admin.owner && account.linkHash !== "")
         context.state.saveAccount(account, { linkMakerId: admin.id });
     },
