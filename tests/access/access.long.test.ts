@@ -3,41 +3,73 @@ import { OPERATIONS } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { raiseStateVersionCommand } from "../../packages/chat/src/commands.ts";
-import { STATE_VERSION, STATE_VERSION_0_3_0 } from "../../packages/chat/src/state-version.ts";
-import { SAMPLES } from "../../packages/chat/test/samples/index.ts";
+import {
+  STATE_VERSION,
+  STATE_VERSION_0_3_0,
+  STATE_VERSION_0_4_0,
+} from "../../packages/chat/src/state-version.ts";
 import { IS_SOAK } from "../harness/soak.ts";
-import { Breach, type Company } from "./company.ts";
-import { found, play, type Story, stories, storiesWithoutApps } from "./play.ts";
-import { STEPS } from "./steps/index.ts";
+import type { Company } from "./company.ts";
+import { play, type Story, storiesAbout } from "./play.ts";
+import { SAMPLED_WRITES, STEPS, type StepName, THEMES, type Theme } from "./steps/index.ts";
 import { works } from "./tries.ts";
 
-const STORIES = IS_SOAK ? 3_000 : 40;
+const STORIES_PER_THEME = IS_SOAK ? 250 : 8;
 /** Without a bound, a failing story is shrunk for half an hour before anybody hears of it. */
-const SHRINKS_MAX = 1_000;
-const LONG = { timeout: STORIES * 10_000 };
+const SHRINKS_MAX = 100;
+const LONG = { timeout: STORIES_PER_THEME * 120_000 };
+const ALL_THEMES = Object.keys(THEMES) as Theme[];
 
-/** Resolves with the company after the story, or after its first breach. */
-async function played(story: Story, stateVersion: number) {
-  const company = await found({ ...story, stateVersion });
-  const breach = await play(company, story.steps).then(
-    () => undefined,
-    (cause: unknown) => (cause instanceof Breach ? cause.message : Promise.reject(cause)),
-  );
-  return { company, breach };
+async function expectNoBreach(story: Story, stepsPerSearch: number): Promise<Company> {
+  const { company, breach } = await play(story, STATE_VERSION, stepsPerSearch);
+  expect(breach?.message, [...company.story, breach?.cause].join("\n")).toBeUndefined();
+  return company;
 }
 
-test("P12, P13, P14: nobody gets into what is not theirs", LONG, async () => {
+test("P12, P13, P14: nobody gets what is not theirs, by any operation", LONG, async () => {
   const done = new Set<string>();
+  const ways = new Set<string>();
   const holds = async (story: Story) => {
-    const { company, breach } = await played(story, STATE_VERSION);
-    expect(breach, company.story.join("\n")).toBeUndefined();
+    const company = await expectNoBreach(story, 50);
     for (const name of company.done) done.add(name);
+    for (const way of company.deliveries.ways) ways.add(way);
   };
+  for (const theme of ALL_THEMES) {
+    const stories = fc.limitShrink(storiesAbout(theme), SHRINKS_MAX);
+    await fc.assert(fc.asyncProperty(stories, holds), { numRuns: STORIES_PER_THEME });
+  }
+
+  // An operation that is always refused has shown nothing, so further stories keep trying it.
+  const untried = () => Object.keys(OPERATIONS).filter((name) => !done.has(name));
+  for (let seed = 1; seed <= 60 && untried().length > 0; seed += 1) {
+    const steps = untried().filter((name) => name in STEPS) as StepName[];
+    const stories = ALL_THEMES.map((theme) => storiesAbout(theme, ["send", ...steps]));
+    for (const story of fc.sample(fc.oneof(...stories), { seed, numRuns: 1 })) await holds(story);
+  }
+  expect(untried()).toEqual([]);
+  expect([...ways].sort()).toEqual([
+    "a digest",
+    "a push",
+    "an app's app token",
+    "an app's request URL",
+    "events",
+  ]);
+});
+
+test("P12: nor for a moment, with a search after every step", LONG, async () => {
+  const stories = fc.oneof(...ALL_THEMES.map((theme) => storiesAbout(theme)));
+  const holds = async (story: Story) => void (await expectNoBreach(story, 1));
   await fc.assert(fc.asyncProperty(fc.limitShrink(stories, SHRINKS_MAX), holds), {
-    numRuns: STORIES,
+    numRuns: Math.ceil(STORIES_PER_THEME / 3),
   });
-  // A step that is always refused has shown nothing.
-  expect(Object.keys(STEPS).filter((name) => name in OPERATIONS && !done.has(name))).toEqual([]);
+});
+
+test("a write that carries a secret has its own step, which tells who gets the secret", () => {
+  const hasSecret = (name: keyof typeof OPERATIONS) =>
+    [OPERATIONS[name].request, OPERATIONS[name].response]
+      .flatMap((message) => Object.keys(message.decode(new Uint8Array())))
+      .some((field) => /(secret|token|newPassword)$/i.test(field));
+  expect(SAMPLED_WRITES.filter(hasSecret)).toEqual([]);
 });
 
 test("P12: a deactivation that names a leaver's address stops mail to it", async () => {
@@ -50,51 +82,29 @@ test("P12: a deactivation that names a leaver's address stops mail to it", async
     ["rehire with a new id", [0, 0, 0, 0, 0, 0]],
     ["mailLink", [668430625, 0, 0, 0, 0, 0]],
   ];
-  const { company, breach } = await played(
-    { sharesIds: true, needsGroups: false, steps },
-    STATE_VERSION,
-  );
+  const company = await expectNoBreach({ sharesIds: true, needsGroups: false, steps }, 1);
   expect(company.story).toContain("nina gets the address tom@work.test");
-  expect(breach).toBeUndefined();
 });
 
-const SLOW = { timeout: 600_000 };
-
-test("the same stories find the faults in the rules of 0.3.0", SLOW, async () => {
-  const breaches = new Set<string | undefined>();
-  for (const story of fc.sample(storiesWithoutApps, { seed: 1, numRuns: 250 }))
-    breaches.add((await played(story, STATE_VERSION_0_3_0)).breach);
-  expect([...breaches]).toEqual(
-    expect.arrayContaining([
-      "P12: a contractor is a member",
-      "P12: a guest manages a room",
-      "P12: a mailed link opens somebody else's account",
-      "P12: a password opens somebody else's account",
-      "P13: a bot token that a leaver issued works",
-      "P13: a mailed link that a leaver issued works",
-      "P13: a webhook that a leaver issued works",
-      "P13: an admin's deactivation was undone",
-      "P14: somebody whom the directory manages has a second account",
-    ]),
-  );
-});
-
-test("the upgrade from 0.3.0 stops no sign-in, token, webhook or password", async () => {
-  const working = (company: Company) => ({
-    secrets: company.secrets.filter((one) => !company.isGone(one.accountId) && works(company, one)),
-    accounts: company.accounts,
-  });
-  const holds = async (story: Story) => {
-    const { company } = await played(story, STATE_VERSION_0_3_0);
-    const before = working(company);
-    await company.propose(raiseStateVersionCommand(STATE_VERSION));
-    expect(working(company)).toEqual(before);
-  };
-  await fc.assert(fc.asyncProperty(storiesWithoutApps, holds), { numRuns: STORIES / 10 });
-});
-
-test("a write is a step of the stories if its sample says so", () => {
-  for (const [name, sample] of Object.entries(SAMPLES)) {
-    if ("story" in sample) expect(name in STEPS, name).toBe(sample.story === "step");
-  }
-});
+test.for([
+  ["0.3.0", STATE_VERSION_0_3_0, storiesAbout("accounts", THEMES.accounts)],
+  ["0.4.0", STATE_VERSION_0_4_0, fc.oneof(storiesAbout("accounts"), storiesAbout("apps"))],
+] as const)(
+  "the upgrade from %s stops no sign-in, token, webhook or password",
+  LONG,
+  async ([, stateVersion, stories]) => {
+    const working = (company: Company) => ({
+      secrets: company.secrets.filter(
+        (one) => !company.isGone(one.accountId) && works(company, one),
+      ),
+      accounts: company.accounts,
+    });
+    const holds = async (story: Story) => {
+      const { company } = await play(story, stateVersion);
+      const before = working(company);
+      await company.propose(raiseStateVersionCommand(STATE_VERSION));
+      expect(working(company)).toEqual(before);
+    };
+    await fc.assert(fc.asyncProperty(stories, holds), { numRuns: STORIES_PER_THEME });
+  },
+);

@@ -1,5 +1,6 @@
 // What people and admins see of credentials. The stories search for breaches.
-import { messageOf, Provisioned, ProvisionPersonCommand, RoomHistory } from "@parley/protocol";
+
+import { Provisioned, type ProvisionPersonCommand, RoomHistory } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { raiseStateVersionCommand } from "../../packages/chat/src/commands.ts";
 import { Kind, Proof } from "../../packages/chat/src/features/identity/credential-store.ts";
@@ -9,46 +10,10 @@ import { missedMail } from "../../packages/chat/src/features/notifications/diges
 import { askStore } from "../../packages/chat/src/operation.ts";
 import { STATE_VERSION, STATE_VERSION_0_3_0 } from "../../packages/chat/src/state-version.ts";
 import { codeAt, FACTOR_SECRET } from "../../packages/chat/test/support/company.ts";
-import { type Company, hashOf, SCIM_SECRET } from "./company.ts";
-import { found } from "./play.ts";
-import { passwordOf, sessionsOf } from "./tries.ts";
+import type { Company } from "./company.ts";
+import { botOf, company, secret } from "./fixture.ts";
 
 const DAY_MS = 86_400_000;
-const secret = "s".repeat(22);
-
-/** Boss owns it, Lea and Tom are admins, and Kim shares the private room #plans with Lea. */
-async function company(stateVersion = STATE_VERSION) {
-  const it = await found({ stateVersion, sharesIds: true, needsGroups: false });
-  const as = (name: string) => {
-    const session = sessionsOf(it).find(({ person }) => person.name === name);
-    if (session === undefined) throw new Error(`${name} is not signed in`);
-    const call: Company["call"] = (operation, request) =>
-      it.call(operation, request, session.token);
-    const password = passwordOf(it, session.person, session.account);
-    return { id: session.account.id, token: session.token, password, call };
-  };
-  const signOn = (claims: object) =>
-    it.call("finishSignOn", { secret, url: JSON.stringify(claims) });
-  const provision = (fields: Partial<ProvisionPersonCommand>) => {
-    const all = {
-      tokenHash: hashOf(SCIM_SECRET),
-      username: "nina",
-      usernameKey: "nina",
-      ...fields,
-    };
-    return it.submit("provisionPerson", messageOf(ProvisionPersonCommand, all));
-  };
-  const [roomId = 0] = it.rows.roomIdsOf(as("lea").id);
-  const people = { boss: as("boss"), lea: as("lea"), tom: as("tom"), kim: as("kim") };
-  return { it, ...people, roomId, signOn, provision };
-}
-
-async function botOf(it: Company, token: string, roomId: number): Promise<number> {
-  const botId = (await it.call("createBot", { name: "robot" }, token))?.account?.id ?? 0;
-  await it.call("createBotToken", { botId, kind: 1, secret }, token);
-  await it.call("inviteMember", { roomId, username: "robot" }, token);
-  return botId;
-}
 
 test("P13: offboarding shows what it stops, the rooms hear of it, and a reactivation resumes it", async () => {
   const { it, boss, lea, tom, kim, roomId } = await company();

@@ -86,11 +86,12 @@ export interface Outcome {
 /**
  * Secrets, answers and deliveries are checked after each step. The search through all reads costs
  * as much as a hundred steps, so a story that is to get far can leave some steps between two.
+ * Without `stepsPerSearch` there is none.
  */
 export async function play(
   story: Story,
   stateVersion: number,
-  stepsPerSearch: number,
+  stepsPerSearch?: number,
 ): Promise<Outcome> {
   const company = await found({ ...story, stateVersion });
   const recent: unknown[] = [];
@@ -98,7 +99,8 @@ export async function play(
   for (const [at, [step, dice]] of story.steps.entries()) {
     try {
       await take(step, new Turn(company, dice, recent));
-      const isSearchDue = (story.steps.length - 1 - at) % stepsPerSearch === 0;
+      const stepsLeft = story.steps.length - 1 - at;
+      const isSearchDue = stepsPerSearch !== undefined && stepsLeft % stepsPerSearch === 0;
       if (isSearchDue && searchedRevision !== company.world.log.appliedRevision) {
         searchedRevision = company.world.log.appliedRevision;
         await searchEverything(company);

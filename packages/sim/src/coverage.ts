@@ -186,6 +186,7 @@ export const COVERAGE = [
   "rooms-waiting-for-an-heir",
   "deactivated-logins-refused",
   "leavers-bots-refused",
+  "adopted-bots-tokens-refused",
   "sessions-listed",
   "sessions-revoked",
   "sign-ins-renewed",

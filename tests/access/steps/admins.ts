@@ -95,6 +95,10 @@ export const ACCOUNT_STEPS = {
     const account = turn.account(({ owner }) => !owner);
     await setActive(company, turn.admin().token, account, account.deactivated);
   },
+  async "an admin leaves, or comes back"(turn, company) {
+    const account = turn.account(({ admin, owner }) => admin && !owner);
+    await setActive(company, turn.owner().token, account, account.deactivated);
+  },
   async setAccountRole(turn, company) {
     const { username, id } = turn.account();
     const role = turn.of([1, 2, 3, 3] as const);

@@ -41,6 +41,9 @@ const ALL_MESSAGES = MESSAGES.where("id > 0");
 
 const secretOf = (turn: Turn, wanted: Secret["kind"]) => turn.secret(({ kind }) => kind === wanted);
 
+const signInWith = ({ secrets }: Company, token: string) =>
+  secrets.find(({ value }) => value === token) as Secret;
+
 /** Gives what has reached an app. */
 async function use(company: Company, signIn: Secret, request: Partial<RequestOf<"useApp">>) {
   await company.apps.connect();
@@ -84,7 +87,8 @@ export const APP_STEPS = {
   },
   async useApp(turn, company) {
     const [signIn, botId] = [secretOf(turn, "sign-in"), secretOf(turn, "client secret").accountId];
-    await use(company, signIn, { use: AppUse.APP_USE_OPEN_HOME, botId });
+    for (const { token } of [{ token: signIn.value }, ...sessionsOf(company)])
+      await use(company, signInWith(company, token), { use: AppUse.APP_USE_OPEN_HOME, botId });
     const shortcut = { use: AppUse.APP_USE_SHORTCUT, botId, shortcutId: "it" };
     for (const { roomId, seq } of company.rows.db.all(ALL_MESSAGES))
       await use(company, signIn, { ...shortcut, roomId, seq });
@@ -128,11 +132,12 @@ export const APP_STEPS = {
     const { token } = turn.of([true, true, false]) ? turn.session(administers) : turn.session();
     const consent = await company.call("authorizeApp", { botId }, token);
     if (consent === undefined) return;
-    const signIn = company.secrets.find(({ value }) => value === token) as Secret;
+    const signIn = signInWith(company, token);
     const code = { value: consent.code, botId, signIn, scopes: consent.scopes };
     const breach = company.apps.breachByCode(code);
     if (breach) throw breach;
     company.apps.codes.push(code);
+    if (!turn.oneIn(3)) await company.apps.redeemByAll(code);
   },
   "redeem an app's code": (turn, { apps }) => apps.redeemByAll(turn.of(apps.codes)),
   async schedulePost(turn, company) {

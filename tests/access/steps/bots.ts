@@ -1,12 +1,11 @@
 import { type BotScope, BotTokenKind } from "@parley/protocol";
 import { BOTS } from "../../../packages/chat/src/features/identity/bot-store.ts";
 import { DEFAULT_SCOPES, SCOPE_NAMES } from "../../../packages/chat/src/grants.ts";
-import { SIGN_INS } from "../../../packages/chat/src/state/tables.ts";
+import { type AccountRow, SIGN_INS } from "../../../packages/chat/src/state/tables.ts";
 import { STATE_VERSION_0_4_0 } from "../../../packages/chat/src/state-version.ts";
 import { Breach, type Company, type Secret, type SecretKind } from "../company.ts";
 import { type Session, TOKEN_KINDS } from "../tries.ts";
 import { makeInvite, remove } from "./rooms.ts";
-
 import type { Step, Turn } from "./turn.ts";
 
 const TOKENS = SIGN_INS.where("grants > 0 ORDER BY id");
@@ -114,21 +113,26 @@ export const BOT_STEPS = {
       Object.assign(webhook, { issuerId: admin.account.id, isKept: true });
   },
   async adoptBot(turn, company) {
-    const { id: botId } = turn.bot();
+    const makerOf = (id: number) => company.rows.db.get(BOTS.byKey, id)?.makerId ?? 0;
+    const isLeavers = ({ id }: AccountRow) => company.isGone(makerOf(id));
+    const prefersLeavers = company.accounts.some(isLeavers) && !turn.oneIn(4);
+    const { id: botId } = prefersLeavers ? turn.account(isLeavers) : turn.bot();
     const admin = turn.admin();
     const { account, token } = admin;
-    const maker = company.rows.account(company.rows.db.get(BOTS.byKey, botId)?.makerId ?? 0);
+    const maker = company.rows.account(makerOf(botId));
     if (!(await company.call("adoptBot", { botId }, token)) || maker?.id === account.id) return;
     if (!account.owner && maker && !company.isGone(maker.id) && !maker.guest)
       throw new Breach("P12: an admin takes a colleague's bot");
     for (const secret of company.secrets.filter(({ accountId }) => accountId === botId)) {
-      const isTrusted = company.rows.account(secret.issuerId ?? 0)?.owner;
+      const isTrusted =
+        company.rows.account(secret.issuerId ?? 0)?.owner && secret.kind !== "client secret";
       secret.isSuperseded ||= secret.isKept || (secret.issuerId !== account.id && !isTrusted);
     }
     if (account.owner) company.audiences.passOn(botId, account.id);
     // That is what one adopts a bot for.
     await giveToken(turn, admin, botId);
     if (turn.oneIn(2)) await giveUrl(turn, admin, botId);
+    else await giveToken(turn, admin, botId, "app token");
   },
   "a bot writes"(turn, company) {
     const { value } = turn.secret(({ kind }) => kind === "bot token");

@@ -59,7 +59,8 @@ export const WEIGHTS: Partial<Record<StepName, number>> = {
   send: 8,
   adoptBot: 4,
   authorizeApp: 4,
-  "redeem an app's code": 4,
+  "an admin leaves, or comes back": 4,
+  "set up an app in a room": 4,
   showView: 4,
   useApp: 4,
   reassignImported: 4,
@@ -81,7 +82,8 @@ const namesIn = (...groups: object[]) =>
 export const THEMES = {
   accounts: namesIn(ACCOUNT_STEPS, OWN_STEPS, OUTSIDE_STEPS, ROOM_STEPS, BOT_STEPS),
   content: [...namesIn(SAMPLED_STEPS, ROOM_STEPS), "set up an app in a room", "setPush"],
-  apps: [...namesIn(BOT_STEPS, APP_STEPS), "setAccountActive", "inviteMember", "send"],
+  bots: [...namesIn(BOT_STEPS, APP_STEPS), "setAccountActive", "inviteMember", "send"],
+  apps: [...namesIn(APP_STEPS), "an admin leaves, or comes back", "adoptBot", "send"],
   "imported people": [
     ...namesIn(IMPORT_STEPS),
     "setAccountActive",
@@ -89,6 +91,6 @@ export const THEMES = {
     "createAccount",
     "usePasswordLink",
   ],
-  "imported bots": namesIn(IMPORT_STEPS, BOT_STEPS),
+  "imported bots": [...namesIn(IMPORT_STEPS), "adoptBot", "createBotToken", "updateBot"],
 } satisfies Record<string, StepName[]>;
 export type Theme = keyof typeof THEMES;

@@ -1,9 +1,11 @@
 // Rooms, their members and their invite links.
+
 import { type CreateInviteRequest, type JoinRoomRequest, RoomHistory } from "@parley/protocol";
 import { isPublic } from "../../../packages/chat/src/state/access.ts";
 import type { AccountRow, RoomRow } from "../../../packages/chat/src/state/tables.ts";
 import { Breach, type Company, type Secret } from "../company.ts";
 import { type Session, signedIn } from "../tries.ts";
+import { fileWith } from "./any-write.ts";
 
 import type { Step } from "./turn.ts";
 
@@ -63,6 +65,12 @@ export async function join(company: Company, session: Session, request: Partial<
 }
 
 export const ROOM_STEPS = {
+  async "send a file"(turn, company) {
+    const { roomId, token } = turn.inRoom();
+    const marker = company.audiences.newMarker();
+    await company.call("upload", fileWith(marker), token);
+    await company.call("send", { roomId, clientMessageId: marker, clientFileIds: [marker] }, token);
+  },
   createRoom(turn, company) {
     const marker = company.audiences.newMarker();
     const request = { name: marker, topic: marker, visibility: turn.of([1, 2, 2] as const) };

@@ -175,10 +175,12 @@ describe("installing apps", () => {
     const { account, appToken, applyManifest, name } = await withBot(owner, origin);
     onTestFinished(async () => void (await owner.call("deleteBot", { botId: account.id })));
     const home = `http://127.0.0.1:${port}/slack`;
-    await applyManifest({
-      ...ASSISTANT,
-      oauth_config: { redirect_urls: [`${home}/oauth_redirect`], scopes: { bot: ["im:history"] } },
-    });
+    const askFor = (...bot: string[]) =>
+      applyManifest({
+        ...ASSISTANT,
+        oauth_config: { redirect_urls: [`${home}/oauth_redirect`], scopes: { bot } },
+      });
+    await askFor("im:history");
     const kind = BotTokenKind.BOT_TOKEN_KIND_CLIENT_SECRET;
     const clientOptions = { slackApiUrl: `${origin}/api/` };
     const authorizationUrl = `${origin}/oauth/v2/authorize`;
@@ -226,6 +228,11 @@ describe("installing apps", () => {
     await page.getByRole("heading", { name: `Install ${name}?` }).waitFor();
     await page.getByText("read and search its rooms").waitFor();
     await hasNoViolations(page);
+    // The manifest asks for more while the owner is reading.
+    await askFor("im:history", "users:read.email");
+    await page.getByRole("button", { name: "Allow" }).click();
+    await page.getByText("has changed what it asks for").waitFor();
+    await page.getByText("email addresses").waitFor();
     await page.getByRole("button", { name: "Allow" }).click();
     await page.getByText("Installed").waitFor();
 

@@ -19,8 +19,9 @@ export const JOB_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: APP_LINK,
-        search: 'if (event === undefined) this.#cursor.note(number, "settled");\n      else await',
-        replacement: 'this.#cursor.note(number, "settled");\n      if (event) await',
+        search: "this.#position = next?.number ?? last;",
+        replacement:
+          'this.#position = next?.number ?? last;\nif (next) this.#cursor.note(next.number, "settled");',
       },
     ],
     caughtBy: ["apps: in order", "apps: at least once"],
@@ -160,6 +161,20 @@ export const JOB_MUTANTS: readonly Mutant[] = [
     caughtBy: ["later: not early"],
     seedsMax: 10,
     worlds: FAILOVERS,
+  },
+  {
+    name: "adopted-bot-keeps-posts",
+    what: "an adopted bot keeps the posts that its former maker has scheduled",
+    edits: [
+      {
+        file: LATER,
+        search: "onBotHandedOver(context, { id }) {",
+        replacement: "onBotHandedOver(context, { id }) { return;",
+      },
+    ],
+    caughtBy: ["later: exactly once"],
+    seedsMax: 12,
+    worlds: { ...FAILOVERS, hasLeavers: true },
   },
   {
     name: "leavers-post-sent",

@@ -116,30 +116,38 @@ export class Guests {
     username: string,
     password: string,
   ): Promise<string | undefined> {
-    const { signIns, coverage, owner } = this.#parts;
+    const { signIns, coverage, owner, random } = this.#parts;
     const setActive = (active: boolean) =>
       this.#visitor.ask("setAccountActive", { username, active }, owner()?.token);
-    const botToken = await this.#makeBot(token, username);
+    const bot = await this.#makeBot(token, username);
     const deactivated = await setActive(false);
     if (deactivated === undefined) return token;
-    if (botToken !== undefined) {
-      signIns.ended(botToken, deactivated.revision);
-      await this.#tryToken(botToken, "leavers-bots-refused");
+    const adoption =
+      bot && random.chance(0.5)
+        ? await this.#visitor.ask("adoptBot", { botId: bot.id }, owner()?.token)
+        : undefined;
+    if (bot !== undefined) {
+      signIns.ended(bot.token, deactivated.revision);
+      await this.#tryToken(bot.token, "leavers-bots-refused");
     }
     signIns.ended(token, deactivated.revision);
     signIns.ended(password, deactivated.revision);
     await this.#tryToken(token);
     await this.#tryPassword(username, password);
     if ((await setActive(true)) === undefined) return undefined;
-    // Reactivation brings back the password, but no session.
+    // Reactivation brings back the password, but no session, and no token of an adopted bot.
     await this.#tryToken(token);
+    if (bot && adoption) await this.#tryToken(bot.token, "adopted-bots-tokens-refused");
     const back = await this.#visitor.ask("login", { username, password });
     if (back !== undefined) coverage.add("accounts-reactivated");
     return back?.token;
   }
 
   /** As an admin for a moment. The token and its scheduled post must stop with them (P13). */
-  async #makeBot(token: string, username: string): Promise<string | undefined> {
+  async #makeBot(
+    token: string,
+    username: string,
+  ): Promise<{ id: number; token: string } | undefined> {
     const visitor = this.#visitor;
     const setRole = (role: AccountRole) =>
       visitor.ask("setAccountRole", { username, role }, this.#parts.owner()?.token);
@@ -167,7 +175,7 @@ export class Guests {
     const dueAtMs = (issued.token?.createdAtMs ?? 0) + this.#parts.random.int(AHEAD_MS_MAX);
     const post = { roomId: notes?.room?.id ?? 0, body: "from a leaver", dueAtMs };
     await visitor.ask("schedulePost", { ...post, requestId: visitor.uuid() }, botToken);
-    return botToken;
+    return { id: request.botId, token: botToken };
   }
 
   /** Reads and writes with a token that has ended. */

@@ -1,4 +1,5 @@
 // Bots and webhooks, for those who manage them.
+
 import {
   addBotTo,
   addBotToken,
@@ -19,6 +20,7 @@ import {
   BotTokenKind,
   LIMITS,
   ParleyError,
+  SINCE_0_5_0,
   type UpdateBotRequest,
 } from "@parley/protocol";
 import type { Connected } from "../../connect/connection.ts";
@@ -198,6 +200,8 @@ const BOT_COMMANDS: Commands = {
       connected.print(
         await connected.call("adoptBot", { botId: bot.id }),
         `You have adopted ${printable(bot.username)}. Its earlier tokens and request URL have ended, unless the owner gave them.`,
+        connected.client.stateVersion >= SINCE_0_5_0 &&
+          `So have all its webhooks and client secrets.`,
         "Replace them with `parley bot token`, or `parley bot update --request-url`.",
       );
     },

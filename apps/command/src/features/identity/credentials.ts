@@ -1,5 +1,5 @@
 // What admins see of people's credentials.
-import type { AccountConflict, Credential } from "@parley/protocol";
+import type { AccountConflict, AppBeyondScopes, Credential } from "@parley/protocol";
 import { signedIn } from "../../connect/kinds.ts";
 import { ACCOUNT } from "../../connect/options.ts";
 import type { Commands } from "../../framework/entry.ts";
@@ -39,6 +39,7 @@ export const CREDENTIAL_COMMANDS: Commands = {
           paused,
         ),
         ...section("Issuer unknown (they work, but someone else may know them):", unknownIssuer),
+        ...appLines(reply.beyondScopes?.apps ?? []),
       ];
       print(reply, lines.length > 0 ? lines : "Nothing to review.");
     },
@@ -47,6 +48,14 @@ export const CREDENTIAL_COMMANDS: Commands = {
 
 function section(heading: string, credentials: readonly Credential[]): string[] {
   return credentials.length === 0 ? [] : [heading, ...credentialTable(credentials)];
+}
+
+function appLines(apps: readonly AppBeyondScopes[]): string[] {
+  if (apps.length === 0) return [];
+  return [
+    "Apps that get events without their scope (add the scope to the manifest, or remove the event):",
+    ...apps.map(({ account, events }) => printable(`  ${account?.username}: ${events.join(", ")}`)),
+  ];
 }
 
 function conflictLine({ atMs, source, problem }: AccountConflict): string {

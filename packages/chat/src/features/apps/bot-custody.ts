@@ -167,11 +167,14 @@ function handOver(context: ApplyContext, account: AccountRow, bot: BotRow, to: A
     issuerId !== to.id && issuerId !== state.instanceOwnerId;
   for (const token of state.signInsOf(account.id)) {
     const credential = tokenCredential(context, token);
-    // A webhook that was kept has a new issuer, but the first one knows it too.
-    const hadOtherIssuer = credential.revision > token.id;
+    // Even the owner's may be known to the former maker: a webhook that the owner has kept, and a
+    // client secret that lies with the former maker's app.
+    const mayBeShared =
+      credential.kind === Kind.webhook ||
+      kindOf(token.grants) === BotTokenKind.BOT_TOKEN_KIND_CLIENT_SECRET;
     const ends = isPartial
       ? credential.kind === Kind.token && isByOthers(credential)
-      : isByOthers(credential) || hadOtherIssuer;
+      : mayBeShared || isByOthers(credential);
     if (ends) closeSignIn(context, token);
   }
   const noUrl = { requestUrl: "", signingSecret: "", otherUrls: null };

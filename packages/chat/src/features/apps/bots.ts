@@ -69,6 +69,7 @@ import {
   checkManifest,
   checkOtherUrls,
   checkUrl,
+  manifestOf,
   storedManifest,
   verificationTokenOf,
 } from "./manifests.ts";
@@ -227,7 +228,8 @@ const updateBot = write("updateBot", {
       throw denied("A room's webhook only posts. It has no commands and no events.");
     }
     if (requestUrl || manifest) checkMayReadAs(actor, bot);
-    if (manifest && !letsEventsExceedScopes(context.state)) checkEventScopes(manifest);
+    if (manifest && !letsEventsExceedScopes(context.state))
+      checkEventScopes(manifest, manifestOf(context.state, botId));
     if (displayName && displayName !== account.displayName) {
       context.publishAccount(account, { displayName });
     } else if (manifest) {
@@ -251,9 +253,12 @@ const updateBot = write("updateBot", {
   },
 });
 
-/** Manifests are written with Slack's names, so the refusal names one of those. */
-function checkEventScopes(manifest: AppManifest): void {
+/** An app from before 0.5.0 may keep the events that it already gets without their scope. */
+function checkEventScopes(manifest: AppManifest, before: AppManifest | undefined): void {
+  const kept = before ? eventsBeyondScopes(before).map(({ event }) => event) : [];
   for (const { event, scope } of eventsBeyondScopes(manifest)) {
+    if (kept.includes(event)) continue;
+    // Manifests are written with Slack's names, so the refusal names one of those.
     const name = scope === BotScope.BOT_SCOPE_READ ? "channels:history" : "channels:read";
     throw invalid(
       texts.eventNeedsScope({ event, scope: event === "team_join" ? "users:read" : name }),

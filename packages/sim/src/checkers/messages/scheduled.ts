@@ -1,9 +1,10 @@
 // Reminders and scheduled messages, modelled from the log. Each comes due once for each time that
 // it was given, and never before. A message is sent at most once, and not after it was cancelled.
 // In the end nothing overdue waits, and every node has exactly the messages that were sent, each
-// with its last text. A bot's post is not sent while its only API token is paused (P13).
+// with its last text. A bot's post is not sent while its only API token is paused (P13), and
+// is erased when somebody adopts the bot (P12).
 import type { AppliedBatch, CommittedEntry } from "@parley/chat";
-import { STATE_VERSION_0_4_0 } from "@parley/chat/state-version";
+import { STATE_VERSION_0_4_0, STATE_VERSION_0_5_0 } from "@parley/chat/state-version";
 import { Event } from "@parley/protocol";
 import type { Coverage } from "../../coverage.ts";
 import type { Checker, FinalState, Report } from "../../observer.ts";
@@ -20,6 +21,7 @@ interface Item {
   readonly message?: { readonly roomId: number; readonly body: string } | undefined;
   /** Of a bot's post. */
   readonly tokenId?: number;
+  readonly botId?: number;
   dueAtMs: number;
   state: "waiting" | "due" | "sent" | "removed";
 }
@@ -80,8 +82,17 @@ export class Later implements Checker {
     } else if (op?.$case === "schedulePost") {
       const { dueAtMs, ...message } = op.value;
       const tokenId = command.sessionId;
-      this.#items.set(applied.index, { message, tokenId, dueAtMs, state: "waiting" });
+      this.#items.set(applied.index, {
+        message,
+        tokenId,
+        botId: accountId,
+        dueAtMs,
+        state: "waiting",
+      });
       this.#coverage.add("later-by-bots");
+    } else if (op?.$case === "adoptBot" && entry.stateVersion >= STATE_VERSION_0_5_0) {
+      for (const item of this.#items.values())
+        if (item.botId === op.value.botId && item.state === "waiting") item.state = "removed";
     } else if (op?.$case === "rescheduleLater") {
       this.#change(op.value.id, applied.index, { dueAtMs: op.value.dueAtMs, state: "waiting" });
     } else if (op?.$case === "editScheduled") {

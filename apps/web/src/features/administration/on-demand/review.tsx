@@ -1,6 +1,7 @@
-// What waits for a decision: conflicts, and credentials that are paused or of unknown issuer.
+// What waits for a decision: conflicts, credentials that are paused or of unknown issuer, and apps
+// that get more than their scopes allow.
 
-import { type AccountConflict, textFromWire } from "@parley/client/browser";
+import { type AccountConflict, type AppBeyondScopes, textFromWire } from "@parley/client/browser";
 import { inPageLanguage } from "../../../text/server-words.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { personName, shortMoment } from "../../../ui/format.ts";
@@ -27,7 +28,8 @@ function useReview() {
 export function ReviewNotice() {
   const open = useOpenDialog();
   const { value } = useReview();
-  const [conflicts, paused] = [value?.conflicts.length ?? 0, value?.paused.length ?? 0];
+  const conflicts = value?.conflicts.length ?? 0;
+  const paused = value?.paused.length ?? 0;
   const waiting = [
     conflicts > 0 && t("review.conflictCount", { count: conflicts }),
     paused > 0 && t("review.pausedCount", { count: paused }),
@@ -45,7 +47,8 @@ function ReviewDialog({ onClose }: Closable) {
   const { value, problem } = useReview();
   const { conflicts = [], paused = [], unknownIssuer = [] } = value ?? {};
   const credentials = [...paused, ...unknownIssuer];
-  const isEmpty = value !== undefined && conflicts.length + credentials.length === 0;
+  const apps = value?.beyondScopes?.apps ?? [];
+  const isEmpty = value !== undefined && conflicts.length + credentials.length + apps.length === 0;
   return (
     <Modal title={t("review.title")} className="wide" onClose={onClose}>
       <Alert text={problem} />
@@ -61,12 +64,32 @@ function ReviewDialog({ onClose }: Closable) {
         about={t("review.unknownText")}
         credentials={unknownIssuer}
       />
-      {credentials.some(({ account }) => account?.bot) && (
+      {apps.length > 0 && <AppsBeyondScopes apps={apps} />}
+      {[...credentials, ...apps].some(({ account }) => account?.bot) && (
         <div className="row-buttons">
           <Button label={t("review.bots")} onClick={() => open(BotsDialog)} />
         </div>
       )}
     </Modal>
+  );
+}
+
+function AppsBeyondScopes({ apps }: { readonly apps: readonly AppBeyondScopes[] }) {
+  return (
+    <section className="credentials">
+      <h3>{t("review.apps")}</h3>
+      <p className="soft">{t("review.appsText")}</p>
+      <ul className="people">
+        {apps.map(({ account, events }) => (
+          <li key={account?.id}>
+            <span className="person">
+              <b>{account && personName(account)}</b>
+              <small>{events.join(", ")}</small>
+            </span>
+          </li>
+        ))}
+      </ul>
+    </section>
   );
 }
 

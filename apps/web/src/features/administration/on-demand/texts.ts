@@ -149,7 +149,10 @@ export const { english, t } = catalogue({
     "Keep a webhook, or adopt a bot and give it new tokens. For a person, set the email address again and send a new link.",
   "review.unknown": "Unknown issuer",
   "review.unknownText":
-    "These are from before version 0.4.0. They work, but someone else may know them. Replace any that you doubt.",
+    "These are from before version 0.5.0. They work, but someone else may know them. Replace any that you doubt.",
+  "review.apps": "Events without a scope",
+  "review.appsText":
+    "These apps get events that their scopes don't cover. Add the scope to the manifest, or remove the event.",
   "review.bots": "Manage bots",
 
   "form.username": "Username",

@@ -1,4 +1,6 @@
 // The consent screen of OAuth 2.0. It leads only to an address that the servers have accepted.
+import type { AuthorizeAppResponse } from "@parley/client/browser";
+import { useState } from "react";
 import { useChat } from "../../../../ui/chat-context.ts";
 import { Form } from "../../../../ui/form.tsx";
 import { personName } from "../../../../ui/format.ts";
@@ -36,8 +38,9 @@ function Consent({ botId, redirectUri, state }: Asked) {
     ...(await authorize()),
     ...(await client.call("getAccount", { accountId: botId })),
   });
-  const { value: offer, problem: refusal } = useLoaded(load, botId);
+  const { value: offer, problem: refusal, reload } = useLoaded(load, botId);
   const { run, isBusy, problem } = useAction();
+  const [hasChanged, setHasChanged] = useState(false);
   if (offer === undefined) return refusal && <Refusal text={refusal} />;
   const goBack = (name: "code" | "error", value: string) => {
     const url = new URL(offer.redirectUri);
@@ -46,17 +49,28 @@ function Consent({ botId, redirectUri, state }: Asked) {
     location.assign(url);
   };
   // The first code may have expired while the admin was reading.
-  const allow = () => run(async () => goBack("code", (await authorize()).code));
+  const allow = () =>
+    run(async () => {
+      const current = await authorize();
+      if (termsOf(current) === termsOf(offer)) return goBack("code", current.code);
+      setHasChanged(true);
+      reload();
+    });
   return (
     <Form onSubmit={allow}>
       <h1>{t("install.title", { name: offer.account ? personName(offer.account) : "" })}</h1>
-      <Allowed scopes={offer.scopes} />
+      <Allowed scopes={offer.scopes} consent={offer.consent} />
       <p>{t("install.goesTo", { host: new URL(offer.redirectUri).host })}</p>
-      <Alert text={problem} />
+      <Alert text={problem || (hasChanged ? t("install.changed") : "")} />
       <PrimaryButton type="submit" label={t("install.allow")} disabled={isBusy} />
       <Button label={t("app.cancel")} onClick={() => goBack("error", "access_denied")} />
     </Form>
   );
+}
+
+/** What the admin agrees to. The app's maker can change the manifest while the page is open. */
+function termsOf({ scopes, consent, redirectUri }: AuthorizeAppResponse): string {
+  return JSON.stringify([scopes, consent, redirectUri]);
 }
 
 function Refusal({ text }: { readonly text: string }) {

@@ -1,8 +1,14 @@
-// What a token's scopes allow, as an admin reads it before agreeing.
-import { BotScope } from "@parley/client/browser";
+// All that an app may do and get, as an admin reads it before agreeing.
+import { type AppConsent, BotScope } from "@parley/client/browser";
 import { t } from "./texts.ts";
 
-export function Allowed({ scopes }: { readonly scopes: readonly BotScope[] }) {
+interface Props {
+  readonly scopes: readonly BotScope[];
+  readonly consent?: AppConsent | undefined;
+}
+
+export function Allowed({ scopes, consent }: Props) {
+  const all = [...scopes, ...(consent?.eventScopes ?? [])];
   const texts = new Map<BotScope, string>([
     [BotScope.BOT_SCOPE_WRITE, t("manifest.write")],
     [BotScope.BOT_SCOPE_READ, t("manifest.read")],
@@ -18,9 +24,11 @@ export function Allowed({ scopes }: { readonly scopes: readonly BotScope[] }) {
     <div className="allowed">
       <b>{t("manifest.may")}</b>
       <ul>
-        {scopes.map((scope) => (
+        {all.map((scope) => (
           <li key={scope}>{texts.get(scope)}</li>
         ))}
+        {consent?.mentions && <li>{t("manifest.mentions")}</li>}
+        {consent?.messageShortcuts && <li>{t("manifest.chosenMessages")}</li>}
       </ul>
     </div>
   );

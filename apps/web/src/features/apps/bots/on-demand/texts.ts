@@ -23,7 +23,8 @@ export const { english, t } = catalogue({
   "bot.urlPaused":
     "Nothing is sent to {url}, because whoever set it has lost access. Enter a request URL again.",
   "bot.adopt": "Adopt",
-  "bot.adopted": "Bot adopted. Its earlier tokens and request URL have ended, so give it new ones.",
+  "bot.adopted":
+    "Bot adopted. Check its tokens, webhooks and request URL, and replace those that have ended.",
   "bot.title": "Bots",
   "bot.what": "A bot is an account for a program. It sees only the rooms that you add it to.",
   "bot.username": "Username",
@@ -46,6 +47,7 @@ export const { english, t } = catalogue({
   "install.title": "Install {name}?",
   "install.refused": "This app can't be installed",
   "install.goesTo": "It gets a token, and you return to {host}.",
+  "install.changed": "The app has changed what it asks for. Please read it again.",
   "install.allow": "Allow",
   "install.badLink": "The link names no app of this team. Check the app's client ID.",
   "manifest.redirects": "Installing it by OAuth leads back to {list}",
@@ -82,6 +84,8 @@ export const { english, t } = catalogue({
   "manifest.hint": "Paste the app's manifest, in JSON or YAML.",
   "manifest.username": "Username of its bot",
   "manifest.may": "The app may:",
+  "manifest.mentions": "read the messages that mention it",
+  "manifest.chosenMessages": "read the messages on which someone uses its shortcuts",
   "manifest.write": "write in its rooms, and to anybody directly",
   "manifest.read": "read and search its rooms",
   "manifest.react": "add reactions",

@@ -1,0 +1,110 @@
+// What admins see of apps' access, and what the upgrade from 0.4.0 does to it.
+import { AppManifest, BotScope, BotTokenKind, messageOf } from "@parley/protocol";
+import { expect, test, vi } from "vitest";
+import { raiseStateVersionCommand } from "../../packages/chat/src/commands.ts";
+import { STATE_VERSION, STATE_VERSION_0_4_0 } from "../../packages/chat/src/state-version.ts";
+import { REDIRECT_URL } from "./apps.ts";
+import type { Secret } from "./company.ts";
+import { JOB_STEP_MS } from "./deliveries.ts";
+import { botOf, company, secret } from "./fixture.ts";
+import { works } from "./tries.ts";
+
+const { BOT_SCOPE_WRITE: WRITE, BOT_SCOPE_READ: READ, BOT_SCOPE_ROOMS: ROOMS } = BotScope;
+
+const manifestWith = (fields: Partial<AppManifest>) =>
+  messageOf(AppManifest, { redirectUrls: [REDIRECT_URL], ...fields });
+
+/** Lea has the app's client secret, and the owner consents. */
+async function installedByOAuth(stateVersion: number) {
+  const all = await company(stateVersion);
+  const { it, lea, boss } = all;
+  const signInOf = ({ token }: typeof lea) =>
+    it.secrets.find((one) => one.value === token) as Secret;
+  const botId = (await lea.call("createBot", { name: "robot" }))?.account?.id ?? 0;
+  await lea.call("updateBot", { botId, manifest: manifestWith({}) });
+  await lea.call("createBotToken", {
+    botId,
+    kind: BotTokenKind.BOT_TOKEN_KIND_CLIENT_SECRET,
+    secret,
+  });
+  it.secrets.push({ ...signInOf(lea), kind: "client secret", value: secret, accountId: botId });
+  const value = (await boss.call("authorizeApp", { botId }))?.code ?? "";
+  await it.apps.redeemByAll({ value, botId, signIn: signInOf(boss), scopes: [] });
+  const token = it.secrets.find(({ kind }) => kind === "bot token") as Secret;
+  return { ...all, botId, tokenWorks: () => works(it, token) };
+}
+
+test("P13: a token from OAuth is listed under the holder of the client secret, and stops with them", async () => {
+  const { boss, tokenWorks } = await installedByOAuth(STATE_VERSION);
+  expect(tokenWorks()).toBe(true);
+  expect((await boss.call("listCredentials", { username: "lea" }))?.issued).toHaveLength(2);
+  await boss.call("setAccountActive", { username: "lea", active: false });
+  expect(tokenWorks()).toBe(false);
+});
+
+test.for(["before", "after"])(
+  "a token from 0.4.0's OAuth outlasts the upgrade and is listed, if its holder leaves %s",
+  async (when) => {
+    const { it, boss, botId, tokenWorks } = await installedByOAuth(STATE_VERSION_0_4_0);
+    const leave = () => boss.call("setAccountActive", { username: "lea", active: false });
+    if (when === "before") await leave();
+    await it.propose(raiseStateVersionCommand(STATE_VERSION));
+    expect(tokenWorks()).toBe(true);
+    const review = await boss.call("reviewAccess", {});
+    expect(review?.unknownIssuer.map(({ account }) => account?.id)).toEqual([botId]);
+    await (when === "before" ? boss.call("adoptBot", { botId }) : leave());
+    expect(tokenWorks()).toBe(false);
+  },
+);
+
+test("an installed app keeps its events without a scope, is listed, and gets no more of them", async () => {
+  const { it, lea, roomId } = await company(STATE_VERSION_0_4_0);
+  const botId = await botOf(it, lea.token, roomId);
+  const subscribe = (events: string[], scopes: BotScope[] = [WRITE]) =>
+    lea.call("updateBot", { botId, manifest: manifestWith({ events, scopes }) });
+  const listed = async () => (await lea.call("reviewAccess", {}))?.beyondScopes?.apps;
+  await subscribe(["message.groups"]);
+  await it.propose(raiseStateVersionCommand(STATE_VERSION));
+
+  expect(await subscribe(["message.groups", "app_mention"])).toBeDefined();
+  expect(await listed()).toMatchObject([{ account: { id: botId }, events: ["message.groups"] }]);
+  expect(await lea.call("authorizeApp", { botId })).toMatchObject({
+    scopes: [WRITE],
+    consent: { eventScopes: [READ], mentions: true },
+  });
+  expect(await subscribe(["message.groups", "message.im"])).toBeUndefined();
+  expect(it.lastRefusal?.message).toContain("message.im needs a scope such as channels:history");
+  await subscribe(["message.groups", "message.im"], [WRITE, READ]);
+  expect(await listed()).toBeUndefined();
+});
+
+test("P13: a leaver's request URL gets no message that follows the deactivation", async () => {
+  const { it, lea, boss, kim, roomId } = await company();
+  const botId = await botOf(it, lea.token, roomId);
+  const requests = vi.spyOn(it.deliveries, "onRequest").mockReturnValue();
+  await lea.call("updateBot", { botId, requestUrl: "https://lea.test/", signingSecret: secret });
+  const reachesUrl = async (body: string) => {
+    await kim.call("send", { roomId, body, clientMessageId: body });
+    await it.world.clock.advance(2 * JOB_STEP_MS);
+    return requests.mock.calls.some(([, text]) => text.includes(body));
+  };
+  expect(await reachesUrl("earlier")).toBe(true);
+  await boss.call("setAccountActive", { username: "lea", active: false });
+  expect(await reachesUrl("afterwards")).toBe(false);
+});
+
+test("P12: a bot deletes only its own messages, also in a room that it has made", async () => {
+  const { it, lea } = await company();
+  const botId = (await lea.call("createBot", { name: "robot" }))?.account?.id ?? 0;
+  const kind = BotTokenKind.BOT_TOKEN_KIND_API;
+  await lea.call("createBotToken", { botId, kind, secret, scopes: [WRITE, ROOMS] });
+  const token = `xoxb-${secret}`;
+  const roomId =
+    (await it.call("createRoom", { name: "den", visibility: 2 }, token))?.room?.id ?? 0;
+  await it.call("inviteMember", { roomId, username: "lea" }, token);
+  await lea.call("send", { roomId, body: "hers", clientMessageId: "1" });
+  await it.call("send", { roomId, body: "its", clientMessageId: "2" }, token);
+  await it.call("delete", { roomId, seqs: [1] }, token);
+  expect(it.lastRefusal?.reason).toBe("PERMISSION_DENIED");
+  expect(await it.call("delete", { roomId, seqs: [2] }, token)).toBeDefined();
+});

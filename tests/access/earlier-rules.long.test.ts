@@ -1,0 +1,65 @@
+// Tests the checker: under an earlier release's rules, random stories must find its known faults.
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../packages/chat/src/state-version.ts";
+import { play, type Story, storiesAbout } from "./play.ts";
+import { THEMES } from "./steps/index.ts";
+
+const LONG = { timeout: 1_800_000 };
+const STORIES_MAX = 1_000;
+
+/** Plays stories until they have shown each of the breaches. */
+async function expectBreaches(
+  stories: fc.Arbitrary<Story>,
+  stateVersion: number,
+  breaches: readonly string[],
+  stepsPerSearch?: number,
+) {
+  const missing = new Set(breaches);
+  for (const story of fc.sample(stories, { seed: 1, numRuns: STORIES_MAX })) {
+    const { breach, step } = await play(story, stateVersion, stepsPerSearch);
+    missing.delete(`${breach?.message}`);
+    missing.delete(`${breach?.message}, after ${step}`);
+    if (missing.size === 0) break;
+  }
+  expect([...missing]).toEqual([]);
+}
+
+test("0.3.0: the faults of accounts", LONG, () =>
+  expectBreaches(storiesAbout("accounts", THEMES.accounts), STATE_VERSION_0_3_0, [
+    "P12: a contractor is a member",
+    "P12: a guest manages a room",
+    "P12: a mailed link opens somebody else's account",
+    "P12: a password opens somebody else's account",
+    "P13: a bot token that a leaver issued works",
+    "P13: a mailed link that a leaver issued works",
+    "P13: a webhook that a leaver issued works",
+    "P13: an admin's deactivation was undone",
+    "P14: somebody whom the directory manages has a second account",
+  ]),
+);
+
+test("0.4.0: a leaver keeps the token from OAuth, and an adopter gets people's views", LONG, () =>
+  expectBreaches(storiesAbout("apps"), STATE_VERSION_0_4_0, [
+    "P13: a bot token that a leaver issued works",
+    "P12: an outsider who holds a bot gets content from showView",
+    "P12: a bot without the scope gets content from send",
+  ]),
+);
+
+test("0.4.0: undoing and reassigning lose what access depends on", LONG, () =>
+  expectBreaches(storiesAbout("imported people"), STATE_VERSION_0_4_0, [
+    "P13: an import lets a leaver back in",
+    "P14: the directory has lost somebody whom it manages, after reassignImported",
+    "P15: a message on legal hold gets another author",
+  ]),
+);
+
+test("0.4.0: an admin reads imported history through a bot", LONG, () =>
+  expectBreaches(
+    storiesAbout("imported bots"),
+    STATE_VERSION_0_4_0,
+    ["P12: an outsider who holds a bot gets content from an import"],
+    50,
+  ),
+);
