@@ -174,3 +174,40 @@ test("slips in the map are refused by line, and what is left can be corrected", 
   const { messages } = await roomOf(lee, "general");
   expect(messages.flatMap(({ attachments }) => attachments)).toMatchObject([{ name: "shared" }]);
 });
+
+test(
+  "the command names roles, held bots, ended invitations and unconfirmed addresses",
+  SLOW,
+  async () => {
+    const { ann, json, run, zip, person: signUp } = await home();
+    const adam = await signUp("adam");
+    await ann.call("setAccountRole", { username: "adam", role: 3 });
+    await adam.call("createAccount", {
+      username: "lee",
+      email: "alias@example.org",
+      secret: "s".repeat(22),
+    });
+    expect(await json("export own.zip --all")).toMatchObject({ unconfirmed_emails: 1 });
+    const users = [
+      { ...person("UBEN", "ben"), parley: { admin: true } },
+      { id: "ULEE", name: "lee" },
+      { id: "UJIRA", name: "jira", is_bot: true },
+    ];
+    const lists = { "users.json": users, "channels.json": [general] };
+    await zip("slack.zip", lists);
+    expect((await run(`${IMPORT} --dry-run`)).stdout).toMatch(
+      /role: admin.*role: bot.*owners: ben.*with the admin role: ben/s,
+    );
+    expect((await json(`${IMPORT} --dry-run`)).plan).toMatchObject({
+      people: [{ role: "admin" }, { why: "username" }, { role: "bot" }],
+      rooms: [{ owners: ["ben"] }],
+    });
+    expect(await json(`${IMPORT} --yes`)).toMatchObject({
+      roles: expect.arrayContaining([{ username: "ben", role: "admin" }]),
+      invitations_ended: ["lee"],
+    });
+    await json("bot adopt jira", adam);
+    await zip("slack.zip", { ...lists, "dms.json": [{ id: "D1", members: ["UBEN", "UJIRA"] }] });
+    expect((await json(IMPORT)).held_bots).toEqual([{ username: "jira", holder: "adam" }]);
+  },
+);

@@ -17,6 +17,7 @@ export const COVERAGE = [
   "messages-exported",
   "imports-undone",
   "histories-reassigned",
+  "leavers-imported-again",
   "logins",
   "logins-refused",
   "malformed-frames-sent",

@@ -20,7 +20,7 @@ const members = ["UANN", "UBEN", "ULEE"];
 const workspace = (fileHost: string) => ({
   "users.json": [
     { id: "UANN", name: "ann" },
-    { id: "UBEN", name: "ben" },
+    { id: "UBEN", name: "ben", real_name: "x;=1+1;", parley: { admin: true } },
     { id: "ULEE", name: "lee", profile: { real_name: "Ann Lee", email: "lee@example.org" } },
   ],
   "channels.json": [{ id: "C1", name: "general", members }],
@@ -105,6 +105,11 @@ test("a team moves in from Slack", async () => {
   await page.getByLabel("Choose the zip").setInputFiles(zip);
   await page.getByText("who has the same username").waitFor();
   await page.getByText("Merge the two rooms").waitFor();
+  await page.getByText(/with the admin role: .?ben/).waitFor();
+  await page
+    .getByText(/Owners: .*ann/)
+    .first()
+    .waitFor();
   const account = page.getByLabel(/Account for .?lee/);
   await account.fill("Ann Lee");
   await account.blur();
@@ -134,6 +139,7 @@ test("a team moves in from Slack", async () => {
   await other.close();
   files.release();
   await page.getByText("Messages added this time: 3").waitFor();
+  await page.getByText(/with the admin role: .?ben/).waitFor();
   await page.getByText("their host answers 404").waitFor();
   await page.getByText("on a host that files are not fetched from").waitFor();
 
@@ -150,7 +156,9 @@ test("a team moves in from Slack", async () => {
   await page.getByText("2 people have never signed in").waitFor();
   const download = page.waitForEvent("download");
   await press(page, "Invite everybody");
-  expect(readFileSync(await (await download).path(), "utf8")).toMatch(/"ben".*\/password#/);
+  expect(readFileSync(await (await download).path(), "utf8")).toMatch(
+    /^ben,x;'=1\+1;,.*\/password#/m,
+  );
   await expect.poll(() => mail.texts).toHaveLength(2);
   await hasNoViolations(page, "the report");
 

@@ -15,5 +15,7 @@ export const attributesTokensToConsent = isOf040;
 export const letsEventsExceedScopes = isOf040;
 /** A bot that was a room's admin could delete anybody's message there. */
 export const letsBotsModerate = isOf040;
-/** Importing, undoing and reassigning ignored who held a bot, deactivations, ids and legal holds. */
+/** Undoing an import left the topic and the settings that it had given to an existing room. */
+export const undoLeavesSettings = isOf040;
+/** Imports and their corrections ignored bots' holders, deactivations, ids and legal holds. */
 export const importsIgnoreAccess = isOf040;

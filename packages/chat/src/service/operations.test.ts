@@ -287,6 +287,7 @@ async function runCompany(say: Ask, secret: string): Promise<void> {
   await say("ann", "importMembers", { roomId: past.roomId });
   await say("ann", "importMessages", {});
   await say("ann", "importFollowers", { roomId: past.roomId });
+  await say("ann", "importUserGroup", { name: "elders" });
   await say("ann", "findImported", {});
   await say("ann", "reassignImported", { accountId: elder.accountId, receiverId: heir.accountId });
   await say("ann", "previewUndoImports", {});

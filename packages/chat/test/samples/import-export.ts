@@ -116,6 +116,11 @@ export const samples = {
     },
     weight: RARE,
   },
+  importUserGroup: {
+    calls: [{ byRole: OWNER, request: () => ({ name: "elders" }) }],
+    command: { name: importedName, nameKey: importedName },
+    weight: RARE,
+  },
   reassignImported: {
     calls: [
       {
@@ -181,6 +186,7 @@ export const situations: Situations = {
     const room = { key: "r", visibility: 1 } as const;
     await ann("importRoom", room);
     await ann("importPerson", { key: "p" });
+    for (const ask of [root, ann]) await ask("importUserGroup", { name: "ann" });
     await ann("beginExport", { everything: true });
     await root("importPerson", { key: "p", accountId: UNKNOWN });
     for (const ask of [root, ann])

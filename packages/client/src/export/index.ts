@@ -49,6 +49,8 @@ export class ChatExport {
   };
   /** The paths in the zip of the files that are cut short because they are damaged. */
   readonly damaged: string[] = [];
+  /** How many addresses are paused or unconfirmed, and so are marked for no import to use. */
+  unconfirmedEmails?: number;
   readonly #client: Caller;
   readonly #options: ExportOptions;
   #done = 0;
@@ -124,6 +126,7 @@ export class ChatExport {
     });
     const listed: { list: string; line: string }[] = [];
     Object.assign(this.counts, { people: people.length, rooms: rooms.length });
+    this.unconfirmedEmails = people.filter((one) => one.unconfirmedEmail).length;
     this.#all = rooms.reduce((sum, { room }) => sum + (room?.lastSeq ?? 0), 0);
     yield fileOf(
       "users",

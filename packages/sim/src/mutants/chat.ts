@@ -385,6 +385,20 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     worlds: FAILOVERS,
   },
   {
+    name: "undo-lifts-deactivation",
+    what: "undoing an import erases a deactivated account, so the next import creates an active one",
+    edits: [
+      {
+        file: "packages/chat/src/features/import-export/access-rules.ts",
+        search: "account.deleted || wasDeactivatedHere(rows, account)",
+        replacement: "account.deleted",
+      },
+    ],
+    caughtBy: ["corrections of imports"],
+    seedsMax: 4,
+    worlds: FAILOVERS,
+  },
+  {
     name: "reassign-skips-replies",
     what: "reassigning a history leaves its replies with the imported account",
     edits: [

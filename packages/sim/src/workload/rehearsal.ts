@@ -1,10 +1,12 @@
 // The owner rehearses an import, and somebody writes in its room. The owner undoes it, imports the
-// same again, and gives its author's history to that person.
+// same again, and gives its author's history to that person. Another imported person is deactivated
+// before the undoing.
 import { ImportedMessage, messageOf } from "@parley/protocol";
 import type { DeputyParts } from "./deputy.ts";
 
 const ACCOUNT = { username: "heir", password: "the password of an heir" };
 const ROOM = { key: "rehearsed", name: "rehearsed", visibility: 1, merge: true } as const;
+const LEAVER = { key: "leaver", name: "imported-leaver" };
 const STEPS_MAX = 16;
 
 /** It gives up where the faults make it. Its keys have a dot. */
@@ -18,6 +20,9 @@ export async function rehearse({
   if (heir === undefined || receiverId === undefined) return;
   const count = random.between(2, 6);
   const bring = async (round: number) => {
+    await visitor.ask("importPerson", LEAVER, ownerToken());
+    if (round === 1)
+      await visitor.ask("setAccountActive", { username: LEAVER.name, active: false }, ownerToken());
     const room = await visitor.ask("importRoom", ROOM, ownerToken());
     const slip =
       room && (await visitor.ask("importPerson", { key: "slip", name: "slip" }, ownerToken()));

@@ -62,7 +62,7 @@ export class Records {
     }
   }
 
-  person({ account, email, follows }: ExportedPerson): object {
+  person({ account, email, unconfirmedEmail, follows }: ExportedPerson): object {
     const { id, username, displayName, deleted, owner, ...is } = account as Account;
     const isAdmin = owner || is.admin === true;
     return {
@@ -80,6 +80,8 @@ export class Records {
       parley: {
         id,
         admin: isAdmin,
+        // Importers trust the address in `profile`, and would send an invitation there.
+        unconfirmed_email: unconfirmedEmail,
         follows: follows.map(({ roomId, threadRootSeq }) => ({ room: roomId, seq: threadRootSeq })),
       },
     };

@@ -23,6 +23,7 @@ type Write =
   | "importMembers"
   | "importMessages"
   | "importFollowers"
+  | "importUserGroup"
   | "renameAccount"
   | "updateRoom"
   | "setRetention"

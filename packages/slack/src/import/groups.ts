@@ -1,5 +1,5 @@
 // The user groups of an export of Parley's. One whose name is here already gets the members.
-import { LIMITS, ParleyError } from "@parley/protocol";
+import { LIMITS, ParleyError, SINCE_0_5_0 } from "@parley/protocol";
 import { foldName } from "@parley/protocol/text";
 import { type Fields, fieldsOf } from "../values.ts";
 import { chunksOf, type Destination } from "./destination.ts";
@@ -39,8 +39,8 @@ async function addGroup(
   knownId: number,
   { to, people, rooms }: Parts,
 ): Promise<void> {
-  const made =
-    knownId === 0 && (await to.write("saveUserGroup", { name: shortText(fields.handle) }));
+  const create = to.chat.stateVersion >= SINCE_0_5_0 ? "importUserGroup" : "saveUserGroup";
+  const made = knownId === 0 && (await to.write(create, { name: shortText(fields.handle) }));
   const groupId = made ? made.groupId : knownId;
   const members = idsIn(fields.users).flatMap((id) => people.get(id) ?? []);
   const usernames = members

@@ -2,6 +2,7 @@
 // servers know what they have.
 import { LIMITS } from "@parley/protocol";
 import { fieldsOf, isFields, textOf } from "../values.ts";
+import { type AccessChanges, describeAccess, planAccess } from "./access-changes.ts";
 import { Batches } from "./batches.ts";
 import { saidIn, turnsOf } from "./days.ts";
 import { type Chat, Destination } from "./destination.ts";
@@ -12,30 +13,19 @@ import { addGroups } from "./groups.ts";
 import { History } from "./history.ts";
 import { type DayFile, type Layout, layoutOf } from "./layout.ts";
 import { People } from "./people.ts";
-import {
-  type MapProblem,
-  type MapRow,
-  mappedPeople,
-  type PlannedPerson,
-  proposedPeople,
-} from "./plan-people.ts";
+import { applyMap, type MapProblem, type MapRow } from "./people-map.ts";
+import { type PlannedPerson, proposePeople } from "./plan-people.ts";
 import { type PlannedRoom, plannedRooms, type RoomChoice } from "./plan-rooms.ts";
 import { References } from "./references.ts";
 import { Report } from "./report.ts";
 import { Rooms } from "./rooms.ts";
-
-export { type Entry, ImportRefused, isInflated, pathInZip } from "./entries.ts";
-export { type FileHandling, Unavailable } from "./files.ts";
-export {
-  isGuest,
-  type MapProblem,
-  type MapRow,
-  type PlannedPerson,
-  sharedAccounts,
-} from "./plan-people.ts";
-
 import { texts } from "./texts.ts";
 
+export { type AccessChanges, describeAccess, listRoomRoles } from "./access-changes.ts";
+export { type Entry, ImportRefused, isInflated, pathInZip } from "./entries.ts";
+export { type FileHandling, Unavailable } from "./files.ts";
+export type { MapProblem, MapRow } from "./people-map.ts";
+export { grantedRole, type PlannedPerson, sharedAccounts, toRole } from "./plan-people.ts";
 export { type PlannedRoom, ROOM_CHOICES, type RoomChoice } from "./plan-rooms.ts";
 export type { Report } from "./report.ts";
 
@@ -46,7 +36,7 @@ export interface Choices {
   readonly rooms?: ReadonlyMap<string, RoomChoice> | undefined;
 }
 
-export interface Plan {
+export interface Plan extends AccessChanges {
   readonly people: readonly PlannedPerson[];
   readonly rooms: readonly PlannedRoom[];
   /** With any, the plan can't be run. */
@@ -93,9 +83,10 @@ export class SlackImport {
   /** Changes nothing. */
   async plan({ map, rooms: chosen = new Map() }: Choices = {}): Promise<Plan> {
     const to = new Destination(this.#chat, true);
-    const proposed = await proposedPeople(this.#layout.people, to);
-    const mapped = map ? await mappedPeople(proposed, map, to) : { people: proposed, problems: [] };
-    return { ...mapped, rooms: await plannedRooms([...this.#layout.rooms.values()], chosen, to) };
+    const proposed = await proposePeople(this.#layout.people, to);
+    const mapped = map ? await applyMap(proposed, map, to) : { people: proposed, problems: [] };
+    const rooms = await plannedRooms([...this.#layout.rooms.values()], mapped.people, chosen, to);
+    return { ...mapped, rooms, ...planAccess(mapped.people, rooms) };
   }
 
   /** After a failure, another run with the same choices goes on from there. */
@@ -130,6 +121,11 @@ export class SlackImport {
     addListedFollows(plan.people, parts);
     await followers.store(to, roomIds);
     await addGroups(groups, parts);
+    // Only a write is refused, so a dry run has met no held bot.
+    if (to.isDry) for (const [name, holder] of plan.heldBots) report.heldBots.set(name, holder);
+    report.notes.push(...describeAccess(report));
+    if (report.invitationsEnded.length > 0)
+      report.notes.push(texts.importInvitations({ names: report.invitationsEnded.join(", ") }));
     return report;
   }
 }

@@ -9,19 +9,16 @@ import {
 import { type Fields, fieldsOf, isTrue, textOf } from "../values.ts";
 import type { Destination } from "./destination.ts";
 import { isSlackId } from "./layout.ts";
-import { isGuest, type PlannedPerson, personKey } from "./plan-people.ts";
+import { grantedRole, type PlannedPerson, personKey, SLACKBOT } from "./plan-people.ts";
 import type { Report } from "./report.ts";
 import { hashOf, shortText } from "./text.ts";
 import { texts } from "./texts.ts";
 
-const SLACKBOT = "USLACKBOT";
 const UNFIT_NAME = ["USERNAME_TAKEN", "INVALID_ARGUMENT", "TOO_LARGE"];
 
 export interface Person {
   readonly accountId: number;
   readonly username: string;
-  /** Neither a bot, nor a guest, nor gone. */
-  readonly mayOwn: boolean;
   /** Only their id has been seen so far. */
   readonly isNameless: boolean;
   readonly standing: ImportedStanding | undefined;
@@ -49,16 +46,18 @@ export class People {
     return this.#byId.get(id);
   }
 
+  /** Reports the bots among these people that somebody other than the owner holds now. */
+  async reportHeldBots(ids: readonly string[]): Promise<void> {
+    const bots = ids.filter((id) => this.#byId.get(id)?.standing?.bot);
+    for (const { name, botHolder } of await this.#to.find(bots.map((id) => ({ key: keyOf(id) }))))
+      if (botHolder) this.#report.heldBots.set(name, botHolder);
+  }
+
   async addListed(all: readonly PlannedPerson[]): Promise<void> {
-    const add = async ({ id, fields, accountId, account, displayName, email }: PlannedPerson) => {
-      const [profile, own] = [fieldsOf(fields.profile), fieldsOf(fields.parley)];
-      const bot = isTrue(fields.is_bot) || id === SLACKBOT;
-      const standing = {
-        bot,
-        guest: isGuest(fields),
-        admin: isTrue(own.admin),
-        deactivated: isTrue(fields.deleted),
-      };
+    const add = async (planned: PlannedPerson) => {
+      const { id, fields, standing, accountId, account, displayName, email } = planned;
+      const profile = fieldsOf(fields.profile);
+      const own = fieldsOf(fields.parley);
       const person = await this.#add(id, {
         name: account || shortText(fields.name),
         displayName,
@@ -71,7 +70,11 @@ export class People {
         this.#report.notes.push(
           untranslated(`${person.username} is ${there} in the export, but ${here} here.`),
         );
-      if (bot && profile.bot_id) this.#byId.set(textOf(profile.bot_id), person);
+      const role = grantedRole(planned);
+      const { username } = this.#to.isDry ? planned : person;
+      if (role) this.#report.roles.push({ username, role });
+      if (own.unconfirmed_email && email === "") this.#report.skip(texts.skipAddresses, username);
+      if (standing.bot && profile.bot_id) this.#byId.set(textOf(profile.bot_id), person);
       if (isTrue(profile.is_custom_image) || profile.image_original)
         this.#report.skip(texts.skipPictures, shortText(fields.name));
       this.listsFollows ||= Array.isArray(own.follows);
@@ -99,20 +102,19 @@ export class People {
 
   async #add(id: string, request: Partial<ImportPersonRequest>): Promise<Person> {
     const key = keyOf(id);
-    await this.#to.write("importPerson", { ...request, key });
+    const written = await this.#to.write("importPerson", { ...request, key });
     let [found] = await this.#to.find([{ key }]);
     if (found?.name === id && request.name !== id) {
       await this.#name(id, request);
       [found] = await this.#to.find([{ key }]);
     }
-    const { bot, guest, deactivated } = request.standing ?? {};
     const person = {
       accountId: found?.id ?? 0,
       username: found?.name || "someone",
-      mayOwn: !bot && !guest && !deactivated,
       isNameless: request.name === id,
       standing: found?.standing,
     };
+    if (written?.invitationEnded) this.#report.invitationsEnded.push(person.username);
     this.#byId.set(id, person);
     return person;
   }

@@ -1,62 +1,53 @@
-// Who is who. An existing account gets a person's private history, and so does whoever has their
-// address at the provider. So the owner confirms both, and a doubtful row changes nothing.
-import { type ImportMatch, type ServerText, untranslated } from "@parley/protocol";
+// Proposes an account for each person of an export. An existing account gets that person's private
+// history, and so does whoever has their email address. So the owner confirms the proposal, or
+// corrects it with a map (see people-map.ts).
+import type { ImportedStanding, ImportMatch } from "@parley/protocol";
 import { foldName } from "@parley/protocol/text";
-import { type Fields, fieldsOf, isTrue } from "../values.ts";
+import { type Fields, fieldsOf, isFields, isTrue } from "../values.ts";
 import type { Destination } from "./destination.ts";
 import { shortText } from "./text.ts";
-import { texts } from "./texts.ts";
 
-/** What the owner says of one person. */
-export interface MapRow {
-  readonly line: number;
-  readonly slackId: string;
-  /** An existing username, or the name for a new account. Empty = a new one, named as in Slack. */
-  readonly account: string;
-  readonly email: string;
-}
+export const SLACKBOT = "USLACKBOT";
 
-export interface MapProblem {
-  readonly line: number;
-  readonly slackId: string;
-  readonly text: ServerText;
-}
+export type AccountRole = "admin" | "member" | "guest" | "bot";
 
 export interface PlannedPerson {
+  /** Their id in the export. */
   readonly id: string;
+  /** Their record in users.json. */
   readonly fields: Fields;
   readonly slackName: string;
   readonly displayName: string;
-  /** In Slack. */
-  readonly role: "deactivated" | "bot" | "guest" | "owner" | "member";
+  /** What the export says of them. A new account gets it, and an existing one keeps its role. */
+  readonly standing: ImportedStanding;
   /** The account is new, or was found by an earlier import, its address, its name or the map. */
   readonly why: "new" | "imported" | "email" | "username" | "map";
-  /** Of the existing account that the person gets; 0 if it is new or `imported`. */
+  /** Of the existing account that the person gets; 0 if `why` is `new` or `imported`. */
   readonly accountId: number;
-  /** As a map would have it. */
+  /** The `account` of their row in the map. */
   readonly account: string;
-  /** The account's present or likely username. */
+  /** The account's present username, or the one that a new account is likely to get. */
   readonly username: string;
-  /** To be stored. */
+  /** The address to store; empty = none. */
   readonly email: string;
+  /** For a bot from an earlier import: who holds it, unless that is only the owner. */
+  readonly botHolder: string | undefined;
 }
 
 export const personKey = (id: string): string => `slack person ${id}`;
-export const isGuest = (person: Fields): boolean =>
-  isTrue(person.is_restricted) || isTrue(person.is_ultra_restricted);
 
-function roleOf(person: Fields): PlannedPerson["role"] {
-  if (isTrue(person.deleted)) return "deactivated";
-  if (isTrue(person.is_bot)) return "bot";
-  if (isGuest(person)) return "guest";
-  return isTrue(person.is_primary_owner) ? "owner" : "member";
+export function toRole({ bot, guest, admin }: ImportedStanding): AccountRole {
+  if (bot) return "bot";
+  if (guest) return "guest";
+  return admin ? "admin" : "member";
 }
 
-function displayNameOf({ profile, real_name }: Fields): string {
-  return shortText(fieldsOf(profile).real_name || real_name || fieldsOf(profile).display_name);
+/** Undefined if the person has an account already, whose role an import never changes. */
+export function grantedRole({ why, standing }: PlannedPerson): AccountRole | undefined {
+  return why === "new" ? toRole(standing) : undefined;
 }
 
-/** By username, the people of each account that several of them get. */
+/** By username, the existing accounts that this plan gives to more than one person. */
 export function sharedAccounts(people: readonly PlannedPerson[]): Map<string, PlannedPerson[]> {
   const all = new Map<string, PlannedPerson[]>();
   for (const one of people.filter(({ why }) => why !== "new"))
@@ -65,127 +56,90 @@ export function sharedAccounts(people: readonly PlannedPerson[]): Map<string, Pl
   return new Map([...all].filter(([, some]) => isShared(some)));
 }
 
-export async function proposedPeople(
-  people: ReadonlyMap<string, Fields>,
+/** No existing account is proposed for two people. `records` are by their ids in the export. */
+export async function proposePeople(
+  records: ReadonlyMap<string, Fields>,
   to: Destination,
 ): Promise<PlannedPerson[]> {
-  // Of two with one address, the one who is still there gets it.
-  const all = [...people].sort(
+  const people = readPeople(records);
+  const matches = await to.find(
+    people.map(({ id, slackName, email }) => ({ key: personKey(id), name: slackName, email })),
+  );
+  const takenIds = new Set(matches.filter(({ byKey }) => byKey).map(({ id }) => id));
+  return people.map((person, at) => {
+    const match = matches[at] as ImportMatch;
+    if (match.byKey) return { ...withAccount(person, match), why: "imported" };
+    if (takenIds.has(match.id) || !isLikelyTheirs(person, match))
+      return withNewAccount(person, match);
+    takenIds.add(match.id);
+    const why = isFoundByEmail(match) ? "email" : "username";
+    return { ...withAccount(person, match), why, accountId: match.id };
+  });
+}
+
+/** Plans a new account for everybody. Of two with the same address, only the first keeps it. */
+function readPeople(records: ReadonlyMap<string, Fields>): PlannedPerson[] {
+  const activeFirst = [...records].sort(
     ([, x], [, y]) => Number(isTrue(x.deleted)) - Number(isTrue(y.deleted)),
   );
-  const taken = new Set<string | number>();
-  const claim = (what: string | number) => !taken.has(what) && Boolean(taken.add(what));
-  const queries = all.map(([id, { name, profile, is_bot }]) => {
-    const email = shortText(fieldsOf(profile).email).toLowerCase();
-    const isOwn = !isTrue(is_bot) && claim(email);
-    return { key: personKey(id), name: shortText(name), email: isOwn ? email : "" };
-  });
-  const matches = await to.find(queries);
-  for (const { id, byKey } of matches) if (byKey) claim(id);
-  return all.map(([id, fields], at) => {
-    const { name: slackName = "", email: given = "" } = queries[at] ?? {};
-    const match = matches[at] as ImportMatch;
-    // A server of 0.3.0 says nothing of names.
-    const { username = slackName, email = given, emailHolder = "" } = match.names ?? {};
-    const isByEmail = emailHolder === match.name;
-    // A namesake from another workspace is somebody else, and so may be a leaver's successor.
-    const isOpen = !match.imported || (isByEmail && !match.standing?.deactivated);
-    const isMatch = match.id > 0 && !isTrue(fields.is_bot) && isOpen && claim(match.id);
-    const account = isMatch || match.byKey ? match.name : "";
-    const found = isByEmail ? "email" : "username";
+  const takenEmails = new Set<string>();
+  return activeFirst.map(([id, fields]) => {
+    const profile = fieldsOf(fields.profile);
+    const standing = readStanding(id, fields);
+    const listedEmail = shortText(profile.email).toLowerCase();
+    const email = standing.bot || takenEmails.has(listedEmail) ? "" : listedEmail;
+    takenEmails.add(email);
     return {
-      ...{ id, fields, slackName, account, username: account || username },
-      displayName: displayNameOf(fields),
-      role: roleOf(fields),
-      why: match.byKey ? "imported" : isMatch ? found : "new",
-      accountId: isMatch ? match.id : 0,
-      email: emailHolder === "" || emailHolder === account ? email : "",
+      id,
+      fields,
+      slackName: shortText(fields.name),
+      displayName: shortText(profile.real_name || fields.real_name || profile.display_name),
+      standing,
+      why: "new",
+      accountId: 0,
+      account: "",
+      username: shortText(fields.name),
+      email,
+      botHolder: undefined,
     };
   });
 }
 
-/** A person without a row gets a new account without an address. */
-export async function mappedPeople(
-  proposed: readonly PlannedPerson[],
-  rows: readonly MapRow[],
-  to: Destination,
-): Promise<{ people: PlannedPerson[]; problems: MapProblem[] }> {
-  const problems: MapProblem[] = [];
-  const refuse = ({ line, slackId }: MapRow, text: ServerText) =>
-    problems.push({ line, slackId, text });
-  const ids = new Set(proposed.map(({ id }) => id));
-  const byId = new Map<string, MapRow>();
-  for (const row of rows) {
-    const first = byId.get(row.slackId);
-    if (!ids.has(row.slackId))
-      refuse(row, untranslated(`The export has nobody with the id "${row.slackId}".`));
-    else if (first) refuse(row, untranslated(`Line ${first.line} has the id ${row.slackId} too.`));
-    else byId.set(row.slackId, row);
-  }
-  const rowOf = ({ id }: PlannedPerson) =>
-    byId.get(id) ?? { line: 0, slackId: id, account: "", email: "" };
-  const [byName, byEmail] = await Promise.all([
-    to.find(proposed.map((one) => ({ name: shortText(rowOf(one).account) || one.slackName }))),
-    to.find(proposed.map((one) => ({ email: shortText(rowOf(one).email) }))),
-  ]);
-  const holders = new Map<string, string>();
-  const people = proposed.map((one, at) => {
-    const row = rowOf(one);
-    const found = { named: byName[at] as ImportMatch, addressed: byEmail[at] as ImportMatch };
-    const person = followed(one, row, found);
-    const problem = problemOf(person, row, found) ?? clashOf(person, holders);
-    if (problem !== undefined) refuse(row, problem);
-    return person;
-  });
-  return { people, problems: problems.sort((x, y) => x.line - y.line) };
+function readStanding(id: string, fields: Fields): ImportedStanding {
+  return {
+    bot: isTrue(fields.is_bot) || id === SLACKBOT,
+    guest: isTrue(fields.is_restricted) || isTrue(fields.is_ultra_restricted),
+    // Slack's admins become members. Only an export of Parley's has this field.
+    admin: isTrue(fieldsOf(fields.parley).admin),
+    deactivated: isTrue(fields.deleted),
+  };
 }
 
-type Found = Readonly<Record<"named" | "addressed", ImportMatch>>;
+const isFoundByEmail = ({ name, names }: ImportMatch): boolean => names?.emailHolder === name;
 
-function followed(one: PlannedPerson, row: MapRow, { named, addressed }: Found): PlannedPerson {
-  const { email = shortText(row.email), emailHolder = "" } = addressed.names ?? {};
-  if (one.why === "imported") return { ...one, email: emailHolder === "" ? email : "" };
-  const account = shortText(row.account);
-  if (account === "" || named.id === 0) {
-    const username = named.names?.username ?? (account || one.slackName);
-    return { ...one, why: "new", accountId: 0, account, username, email };
-  }
-  const why = named.id === one.accountId ? one.why : "map";
-  return { ...one, why, accountId: named.id, account, username: named.name, email };
+/** Whether to propose the account that the servers have found by the person's address or name. */
+function isLikelyTheirs(person: PlannedPerson, match: ImportMatch): boolean {
+  if (match.id === 0 || person.standing.bot) return false;
+  // The chat that made the export had paused a leaver's address, so that alone proves nothing.
+  const isAddressPaused = person.standing.deactivated && isFields(person.fields.parley);
+  if (isAddressPaused && foldName(match.name) !== foldName(person.slackName)) return false;
+  if (!match.imported) return true;
+  // The account has the history of a person with another id, from an earlier import. Two people in
+  // two workspaces can have the same username, so only the address shows that they are one.
+  // If the account is deactivated, even that may have been given to a newcomer since.
+  return isFoundByEmail(match) && !match.standing?.deactivated;
 }
 
-function problemOf(person: PlannedPerson, row: MapRow, found: Found): ServerText | undefined {
-  const { why, username, slackName } = person;
-  const [name, address] = [found.named.names, found.addressed.names];
-  if (row.email !== "" && address?.email === "") return texts.importEmail({ email: row.email });
-  if (why === "imported") {
-    // The account may have got a number.
-    const [wanted, has] = [foldName(row.account), foldName(username)];
-    const isSame = has.startsWith(wanted) && /^\d*$/.test(has.slice(wanted.length));
-    if (row.account === "" || isSame || !/^\S+$/.test(username)) return undefined;
-    return texts.importEarlier({ person: slackName, name: username });
-  }
-  if (why !== "new") return undefined;
-  const holder = address?.emailHolder;
-  if (row.account !== "" && name && !name.nameFits) {
-    const advice = holder
-      ? texts.importDidYouMean({ name: holder })
-      : texts.importName({ name: username });
-    return texts.importNoName({ name: row.account, why: advice });
-  }
-  if (row.account !== "" && foldName(username) !== foldName(row.account))
-    return texts.importBotName({ name: row.account });
-  if (holder) return texts.importAddress({ name: holder, email: row.email });
-  return undefined;
+function withAccount(person: PlannedPerson, match: ImportMatch): PlannedPerson {
+  const { name, names, botHolder } = match;
+  const asNew = withNewAccount(person, match);
+  const email = names && isFoundByEmail(match) ? names.email : asNew.email;
+  // A deleted account may have no name.
+  return { ...person, account: name, username: name || asNew.username, email, botHolder };
 }
 
-/** Two people may share an existing account, but not a new name or address. */
-function clashOf(person: PlannedPerson, holders: Map<string, string>): ServerText | undefined {
-  if (person.why !== "new") return undefined;
-  for (const wanted of [foldName(person.account), person.email].filter(Boolean)) {
-    const holder = holders.get(wanted);
-    if (holder !== undefined) return texts.importTwice({ name: wanted, person: holder });
-    holders.set(wanted, person.slackName);
-  }
-  return undefined;
+/** It gets no address that an account has already. A server of 0.3.0 sends no `names`. */
+function withNewAccount(person: PlannedPerson, { names }: ImportMatch): PlannedPerson {
+  if (names === undefined) return person;
+  return { ...person, username: names.username, email: names.emailHolder ? "" : names.email };
 }

@@ -1,11 +1,19 @@
 // What becomes of each room, above all of a public one whose name is taken.
-import { type ImportMatch, LIMITS, RoomVisibility } from "@parley/protocol";
+import {
+  type ImportedMember,
+  type ImportMatch,
+  LIMITS,
+  RoomRole,
+  RoomVisibility,
+} from "@parley/protocol";
 import { foldName } from "@parley/protocol/text";
-import { fieldsOf, isTrue, textOf } from "../values.ts";
+import { keyOfTs } from "../ts.ts";
+import { fieldsOf, isFields, isTrue, listOf, textOf } from "../values.ts";
 import type { Destination } from "./destination.ts";
 import { ImportRefused } from "./entries.ts";
 import type { SlackRoom } from "./layout.ts";
 import { idsIn } from "./people.ts";
+import type { PlannedPerson } from "./plan-people.ts";
 import { shortText } from "./text.ts";
 import { texts } from "./texts.ts";
 
@@ -14,17 +22,25 @@ const {
   ROOM_VISIBILITY_PRIVATE: PRIVATE,
   ROOM_VISIBILITY_DIRECT: DIRECT,
 } = RoomVisibility;
+const { ROOM_ROLE_MEMBER: MEMBER, ROOM_ROLE_ADMIN: ADMIN, ROOM_ROLE_OWNER: OWNER } = RoomRole;
 /** With no more messages than this, #general is merged unless the owner chooses otherwise. */
 const GREETINGS_MAX = 20;
 
 export const ROOM_CHOICES = ["merge", "rename-existing", "rename-imported"] as const;
 export type RoomChoice = (typeof ROOM_CHOICES)[number];
 
+interface PlannedMember extends Omit<ImportedMember, "accountId"> {
+  readonly slackId: string;
+  /** Or their id, if the export's list of people lacks them. */
+  readonly username: string;
+}
+
 export interface PlannedRoom {
   readonly source: SlackRoom;
   readonly key: string;
   readonly name: string;
   readonly visibility: RoomVisibility;
+  readonly members: readonly PlannedMember[];
   /** `imported`: an earlier import has settled it. */
   readonly why: "new" | "imported" | RoomChoice;
   /** The room here that has its name, and what the owner can choose for the two. */
@@ -43,12 +59,39 @@ function visibilityOf({ list, fields }: SlackRoom): RoomVisibility {
   return list === "groups" || isLarge ? PRIVATE : DIRECT;
 }
 
+function planMembers(room: SlackRoom, people: ReadonlyMap<string, PlannedPerson>): PlannedMember[] {
+  const { fields } = room;
+  const listed = idsIn(fields.members);
+  const creator = textOf(fields.creator);
+  // Slack lists nobody for an archived room.
+  const ids = listed.length > 0 ? listed : [creator];
+  const mayOwn = (id: string) => {
+    const standing = people.get(id)?.standing;
+    return standing && !standing.bot && !standing.guest && !standing.deactivated;
+  };
+  const owner = [creator, ...ids].find((id) => ids.includes(id) && mayOwn(id));
+  const places = isFields(fields.parley)
+    ? fields.parley.members
+    : ids.map((user) => ({ user, role: user === owner ? OWNER : MEMBER }));
+  const hasRoles = visibilityOf(room) !== DIRECT;
+  return listOf(places).map(({ user, role, hidden_up_to, banned }) => ({
+    slackId: textOf(user),
+    username: people.get(textOf(user))?.username ?? shortText(user),
+    role: hasRoles && (role === OWNER || role === ADMIN) ? role : MEMBER,
+    // A key that names no message hides all of them.
+    hiddenUpToKey: hidden_up_to ? keyOfTs(hidden_up_to) || "0" : "",
+    banned: isTrue(banned),
+  }));
+}
+
 /** `chosen` is by the rooms' names. */
 export async function plannedRooms(
   sources: readonly SlackRoom[],
+  people: readonly PlannedPerson[],
   chosen: ReadonlyMap<string, RoomChoice>,
   to: Destination,
 ): Promise<PlannedRoom[]> {
+  const peopleById = new Map(people.map((one) => [one.id, one]));
   const rooms = sources.map((source) => {
     const own = fieldsOf(source.fields.parley);
     // A part of a room is a room of its own, or its members would get the rest one day.
@@ -58,6 +101,7 @@ export async function plannedRooms(
       key,
       name: shortText(own.name || source.name),
       visibility: visibilityOf(source),
+      members: planMembers(source, peopleById),
     };
   });
   const publicNames = rooms.map(({ name, visibility }) => (visibility === PUBLIC ? name : ""));

@@ -1,6 +1,7 @@
 // What an import has found, and what it has left out.
 
 import type { ServerText } from "@parley/protocol";
+import type { AccessChanges } from "./access-changes.ts";
 import { withoutTokens } from "./tokens.ts";
 
 const EXAMPLES_MAX = 20;
@@ -12,7 +13,7 @@ interface Skipped {
   readonly examples: string[];
 }
 
-export class Report {
+export class Report implements AccessChanges {
   /** Of the export, whether or not an earlier run has brought them. */
   readonly counts = { files: 0, people: 0, rooms: 0, messages: 0, replies: 0, reactions: 0 };
   /** Messages, by this run. */
@@ -20,6 +21,10 @@ export class Report {
   /** Of the files that no earlier run has brought, as the export gives them. */
   newFileBytes = 0;
   readonly notes: ServerText[] = [];
+  readonly roles: AccessChanges["roles"] = [];
+  readonly heldBots = new Map<string, string>();
+  /** The usernames of those who need a new invitation. */
+  readonly invitationsEnded: string[] = [];
   readonly #skipped = new Map<string, Skipped>();
 
   skip(why: ServerText, where: string): void {

@@ -4,13 +4,12 @@ import {
   type ImportedMember,
   LIMITS,
   ParleyError,
-  RoomRole,
   RoomVisibility,
 } from "@parley/protocol";
 import { Draft, type Names } from "../draft.ts";
 import { spansOfMrkdwn } from "../mrkdwn.ts";
 import { keyOfTs, msOfTs } from "../ts.ts";
-import { fieldsOf, isFields, isTrue, listOf, textOf } from "../values.ts";
+import { fieldsOf, isTrue, listOf } from "../values.ts";
 import { chunksOf, type Destination } from "./destination.ts";
 import type { SlackRoom } from "./layout.ts";
 import { idsIn, type People } from "./people.ts";
@@ -24,7 +23,6 @@ const {
   ROOM_VISIBILITY_PRIVATE: PRIVATE,
   ROOM_VISIBILITY_DIRECT: DIRECT,
 } = RoomVisibility;
-const { ROOM_ROLE_MEMBER: MEMBER, ROOM_ROLE_ADMIN: ADMIN, ROOM_ROLE_OWNER: OWNER } = RoomRole;
 const OWN_FAULTS = [
   "INVALID_ARGUMENT",
   "TOO_LARGE",
@@ -42,6 +40,7 @@ export interface Place {
   readonly id: number;
   readonly name: string;
   readonly source: SlackRoom;
+  readonly members: PlannedRoom["members"];
   readonly isPublic: boolean;
   readonly isDirect: boolean;
   /** The keys of its pinned messages. */
@@ -91,11 +90,9 @@ export class Rooms {
   /** Resolves with the ids of the rooms that have their members now. */
   async addMembers(): Promise<Set<number>> {
     const done = new Set<number>();
-    await this.#each([...this.#byId.values()], async ({ id: roomId, source, isDirect }) => {
-      for (const members of isDirect
-        ? []
-        : chunksOf(this.#membersOf(source), LIMITS.importItemsMax))
-        await this.#to.write("importMembers", { roomId, members });
+    await this.#each([...this.#byId.values()], async (place) => {
+      const { id: roomId, source } = place;
+      if (!place.isDirect) await this.#addMembersTo(place);
       if (isTrue(fieldsOf(source.fields.parley).hold))
         await this.#to.write("setRetention", { roomId, hold: true });
       done.add(roomId);
@@ -139,15 +136,25 @@ export class Rooms {
     const accountIds: number[] = [];
     for (const id of visibility === DIRECT ? idsIn(fields.members) : [])
       accountIds.push((await this.#people.addUnlisted(id)).accountId);
-    await this.#to.write("importRoom", {
-      ...{ key, name, visibility, accountIds },
-      topic: shortText(own.topic) || topic,
-      merge: why === "merge",
-      createdAtMs: msOfTs(fields.created),
-      archived: isTrue(fields.is_archived),
-      announcements: isTrue(own.announcements),
-      historyOpen: own.history_open !== false,
-    });
+    await this.#to
+      .write("importRoom", {
+        key,
+        name,
+        visibility,
+        accountIds,
+        topic: shortText(own.topic) || topic,
+        merge: why === "merge",
+        createdAtMs: msOfTs(fields.created),
+        archived: isTrue(fields.is_archived),
+        announcements: isTrue(own.announcements),
+        historyOpen: own.history_open !== false,
+      })
+      .catch(async (cause) => {
+        // The servers refuse a conversation with a bot that somebody else holds.
+        if (visibility === DIRECT && ParleyError.from(cause).reason === "INVALID_ARGUMENT")
+          await this.#people.reportHeldBots(idsIn(fields.members));
+        throw cause;
+      });
     const isPublic = visibility === PUBLIC;
     const [found] = await this.#to.find([{ key }]);
     if (why === "rename-imported" && !found?.byKey)
@@ -165,6 +172,7 @@ export class Rooms {
       id: found?.id ?? 0,
       name: found?.name || name,
       source,
+      members: room.members,
       isPublic,
       isDirect: visibility === DIRECT,
       pins,
@@ -177,26 +185,20 @@ export class Rooms {
     return listed.size === 0 ? [] : usernames.filter((one) => !listed.has(one));
   }
 
-  #membersOf({ fields }: SlackRoom): ImportedMember[] {
-    const listed = idsIn(fields.members);
-    const creator = textOf(fields.creator);
-    // Slack lists nobody for an archived room.
-    const ids = listed.length > 0 ? listed : [creator];
-    const owner = [creator, ...ids].find((id) => ids.includes(id) && this.#people.get(id)?.mayOwn);
-    const places = isFields(fields.parley)
-      ? fields.parley.members
-      : ids.map((user) => ({ user, role: user === owner ? OWNER : MEMBER }));
-    return listOf(places).flatMap(({ user, role, hidden_up_to, banned }) => {
-      const person = this.#people.get(textOf(user));
-      if (person === undefined) return [];
-      // A key that names no message hides all of them.
-      const hiddenUpToKey = hidden_up_to ? keyOfTs(hidden_up_to) || "0" : "";
-      return {
-        accountId: person.accountId,
-        role: role === OWNER || role === ADMIN ? role : MEMBER,
-        hiddenUpToKey,
-        banned: isTrue(banned),
-      };
-    });
+  async #addMembersTo({ id: roomId, members: planned }: Place): Promise<void> {
+    const accountIdOf = (slackId: string) => this.#people.get(slackId)?.accountId ?? 0;
+    const known = planned.filter(({ slackId }) => accountIdOf(slackId) > 0);
+    for (const some of chunksOf(known, LIMITS.importItemsMax)) {
+      const members = some.map(
+        ({ slackId, username, ...place }): ImportedMember => ({
+          ...place,
+          accountId: accountIdOf(slackId),
+        }),
+      );
+      const written = await this.#to.write("importMembers", { roomId, members });
+      const heldBotIds = written?.heldBots?.accountIds ?? [];
+      const held = some.filter(({ slackId }) => heldBotIds.includes(accountIdOf(slackId)));
+      await this.#people.reportHeldBots(held.map(({ slackId }) => slackId));
+    }
   }
 }

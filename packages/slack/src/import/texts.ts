@@ -25,6 +25,12 @@ export const { english, texts } = declareTexts({
   importNumbered: "The name #{room} is taken, so that room gets a number.",
   importMembers: "In #{room} here, but not in the export: {names}.",
   importFollows: "Nobody follows the threads yet. Upgrade all servers, and import again.",
+  importAdmins: "New accounts with the admin role: {names}.",
+  importBotKeptOut:
+    "{holder} holds the bot {name}, so the import adds it to no private room, and skips its conversations. Adopt it, and import again.",
+  importInvitations:
+    "The earlier invitations of these people no longer work: {names}. Invite them again.",
+  skipAddresses: "email addresses that were paused or unconfirmed",
   skipDays: "days whose file is {why}",
   skipUntimed: "records without a time",
   skipNotices: "notices, such as who joined",

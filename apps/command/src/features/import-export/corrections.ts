@@ -38,7 +38,9 @@ export async function undo(
   const lines = [
     `To remove: messages ${counts.messages}, rooms ${counts.rooms}, accounts ${counts.accounts}.`,
     ...counts.roomNames.map((name) => printable(`  #${name}`)),
+    ...(counts.userGroups ? [`User groups to remove: ${counts.userGroups}.`] : []),
     `To keep: messages written here ${counts.keptMessages}, rooms ${counts.keptRooms}, accounts ${counts.keptAccounts}.`,
+    "Accounts stay if they were used, deactivated or given a role here, or if the directory knows them.",
     "Reactions to the imported messages go with them.",
   ];
   if (counts.heldRooms > 0)

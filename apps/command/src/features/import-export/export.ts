@@ -38,15 +38,19 @@ export async function exportChat({ file, all, files }: Flags, { client, print }:
   } finally {
     progress.end();
   }
-  const { counts, damaged } = chat;
+  const { counts, damaged, unconfirmedEmails = 0 } = chat;
   printLines(
     damaged.map((path) => printable(`${path} is damaged, and incomplete in the zip.`)),
     process.stderr,
   );
   if (damaged.length > 0) process.exitCode = ExitCode.failure;
+  if (unconfirmedEmails > 0) {
+    const note = `Paused or unconfirmed email addresses, which no import will use: ${unconfirmedEmails}.`;
+    printLines([note], process.stderr);
+  }
   if (file === "-") return;
   print(
-    { file, ...counts },
+    { file, ...counts, unconfirmedEmails },
     `${file}: ${countsLine(counts)}, as of revision ${counts.revision}.`,
     counts.missingFiles > 0 &&
       `${counts.missingFiles} files are damaged or were deleted meanwhile.`,

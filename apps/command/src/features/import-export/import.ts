@@ -5,8 +5,8 @@ import { reasonOf } from "@parley/platform/errors";
 import { UsageError } from "@parley/platform/usage-error";
 import { ParleyError, untranslated } from "@parley/protocol";
 import {
+  describeAccess,
   ImportRefused,
-  isGuest,
   type Plan,
   type PlannedPerson,
   type RoomChoice,
@@ -64,7 +64,7 @@ export async function importSlack(flags: Flags, { client, call, print }: Connect
       isDry && planLines(plan),
       reportLines(report, isDry),
     );
-    if (!isDry && plan.people.some(({ why }) => why === "new"))
+    if (!isDry && report.roles.length + report.invitationsEnded.length > 0)
       printLines([INVITE], process.stderr);
   } finally {
     archive.close();
@@ -101,9 +101,10 @@ async function confirmed(plan: Plan, { dryRun, yes, map }: Flags, notes: string[
     ...[...sharedAccounts(plan.people)].map(sharedLine),
     ...(addresses > 0 ? [`New accounts that sign-on finds by their address: ${addresses}.`] : []),
   ];
+  const warnings = describeAccess(plan).map(({ english }) => printable(english));
   if (dryRun || yes || map !== undefined) notes.push(...lines);
-  else if (lines.length > 0 && isInteractive()) {
-    printLines([planLines(plan), lines], process.stderr);
+  else if (lines.length + warnings.length > 0 && isInteractive()) {
+    printLines([planLines(plan), lines, warnings], process.stderr);
     if (!/^y(es)?$/i.test(await ask("Is that right? [y/N] ")))
       throw new UsageError(
         "Nothing was imported. To say who is who, use --dry-run --map people.csv.",
@@ -120,8 +121,8 @@ async function confirmed(plan: Plan, { dryRun, yes, map }: Flags, notes: string[
   return plan;
 }
 
-function matchLine({ id, fields, slackName, username }: PlannedPerson): string {
-  const who = `${isGuest(fields) ? "guest " : ""}${slackName} (${id})`;
+function matchLine({ id, standing, slackName, username }: PlannedPerson): string {
+  const who = `${standing.guest ? "guest " : ""}${slackName} (${id})`;
   return printable(`Slack's ${who} is the existing account ${username}.`);
 }
 

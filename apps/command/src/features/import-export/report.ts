@@ -1,6 +1,13 @@
 // An import's plan and its report, as the command prints them.
 import { RoomVisibility } from "@parley/protocol";
-import type { Plan, PlannedPerson, PlannedRoom, Report } from "@parley/slack/import";
+import {
+  grantedRole,
+  listRoomRoles,
+  type Plan,
+  type PlannedPerson,
+  type PlannedRoom,
+  type Report,
+} from "@parley/slack/import";
 import { printable } from "../../text/format.ts";
 
 const EXAMPLES_SHOWN = 3;
@@ -25,36 +32,57 @@ const isNamed = ({ visibility }: PlannedRoom) =>
 
 export function planJson({ people, rooms }: Plan): object {
   return {
-    people: people.map(({ id, slackName, username, email, why }) => ({
-      slackId: id,
-      slackName,
-      username,
-      email,
-      why,
+    people: people.map((person) => {
+      const { id, slackName, username, email, why } = person;
+      return { slackId: id, slackName, username, email, why, role: grantedRole(person) };
+    }),
+    rooms: rooms.map((room) => ({
+      slackId: room.source.id,
+      name: room.name,
+      why: room.why,
+      ...listRoomRoles(room),
     })),
-    rooms: rooms.map(({ source, name, why }) => ({ slackId: source.id, name, why })),
   };
 }
 
+function personLines(person: PlannedPerson): string[] {
+  const { id, slackName, username, email, why, standing } = person;
+  const line = `  ${slackName} (${id}) is ${username}: ${PERSON_WORDS[why]}`;
+  const role = grantedRole(person);
+  if (role === undefined) return [line];
+  const lines = [`${line} ${email ? `with ${email}` : "without an address"}`];
+  if (role !== "member" || standing.deactivated)
+    lines.push(`    role: ${role}${standing.deactivated ? ", deactivated" : ""}`);
+  return lines;
+}
+
+function roomLines(room: PlannedRoom): string[] {
+  const roles = Object.entries(listRoomRoles(room)).filter(([, names]) => names.length > 0);
+  return [
+    `  #${room.name}: ${ROOM_WORDS[room.why]}`,
+    ...roles.map(([role, names]) => `    ${role}: ${names.join(", ")}`),
+  ];
+}
+
 export function planLines({ people, rooms }: Plan): string[] {
-  const personLine = ({ id, slackName, username, email, why }: PlannedPerson) => {
-    const address = why === "new" ? ` ${email ? `with ${email}` : "without an address"}` : "";
-    return `  ${slackName} (${id}) is ${username}: ${PERSON_WORDS[why]}${address}`;
-  };
   const conversations = rooms.filter((room) => !isNamed(room)).length;
   return [
     "People:",
-    ...people.map(personLine),
+    ...people.flatMap(personLines),
     "Rooms:",
-    ...rooms.filter(isNamed).map(({ name, why }) => `  #${name}: ${ROOM_WORDS[why]}`),
+    ...rooms.filter(isNamed).flatMap(roomLines),
     ...(conversations > 0 ? [`  Direct conversations: ${conversations}`] : []),
   ].map(printable);
 }
 
-export function reportJson({ notes, skipped, counts, done }: Report): object {
+export function reportJson(report: Report): object {
+  const { notes, skipped, counts, done, roles, heldBots, invitationsEnded } = report;
   return {
     notes: notes.map((note) => note.english),
     skipped: skipped.map((kind) => ({ ...kind, why: kind.why.english })),
+    roles,
+    heldBots: [...heldBots].map(([username, holder]) => ({ username, holder })),
+    invitationsEnded,
     ...done,
     ...counts,
   };

@@ -68,6 +68,8 @@ export { type Lookup, provisionedGroups, provisionedPeople } from "./scim.ts";
 export { CACHED_SEAL_KEY } from "./second-factor.ts";
 export { closeSignIn, RENEWALS_MAX } from "./sign-ins.ts";
 export { providerSignIns, signOnFailed } from "./single-sign-on.ts";
+export { texts as identityTexts } from "./texts.ts";
+export { dropGroup, newGroup, saveGroup } from "./user-groups.ts";
 export {
   checkNames,
   checkStem,

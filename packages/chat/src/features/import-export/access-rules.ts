@@ -1,15 +1,17 @@
-// What an import, its undoing and an export must respect (P12, P13, P14). The owner who runs them is
-// trusted, but can't know all that has happened to each account.
+// What an import, its undoing and an export must respect (P12, P13, P14). The owner who runs them
+// is trusted, but can't know all that has happened to each account.
 
+import type { ImportPersonCommand } from "@parley/protocol";
 import { importsIgnoreAccess } from "../../releases/0.4.0.ts";
 import { scalar } from "../../sql/database.ts";
+import { isInUse } from "../../state/access.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
-import type { ChatState } from "../../state/state.ts";
 import type { AccountRow } from "../../state/tables.ts";
 import {
   credentialOf,
   isCredentialValid,
   Kind,
+  MAILBOX_AT,
   mailboxOf,
   NO_LINK,
   originOf,
@@ -18,7 +20,10 @@ import {
   pauseEmail,
   readersOf,
   Source,
+  saveCredential,
+  usableEmail,
 } from "../identity/index.ts";
+import { KEYS_OF } from "../shared/import-store.ts";
 
 export const HELD_IMPORTED_ROOMS = scalar(
   `SELECT room_id FROM retention WHERE room_id > 0 AND hold = 1
@@ -26,11 +31,11 @@ export const HELD_IMPORTED_ROOMS = scalar(
 );
 
 /** Who but the owner would read the private history that an import gave this account, as a bot. */
-export function otherHolderOf(state: ChatState, accountId: number): AccountRow | undefined {
-  if (importsIgnoreAccess(state) || !state.account(accountId)?.bot) return undefined;
-  return readersOf(state, accountId)
-    .map((id) => state.liveAccount(id))
-    .find((holder) => holder?.owner === false);
+export function otherHolderOf(rows: Rows, accountId: number): AccountRow | undefined {
+  if (importsIgnoreAccess(rows.meta) || !rows.account(accountId)?.bot) return undefined;
+  return readersOf(rows, accountId)
+    .map((id) => rows.account(id))
+    .find((holder) => holder !== undefined && !holder.deleted && !holder.owner);
 }
 
 /** The directory knows it by an id, which must go on leading to this account. */
@@ -40,6 +45,14 @@ export function hasDirectoryId(rows: Rows, { id }: AccountRow): boolean {
   );
 }
 
+/** False for an account that an import has created deactivated, as the next import would too. */
+export function wasDeactivatedHere({ db }: Rows, account: AccountRow): boolean {
+  if (!account.deactivated) return false;
+  if (db.all(KEYS_OF, account.id).some((key) => key.cameDeactivated)) return false;
+  // Keys from before 0.5.0 don't say. So any change since the account's creation counts.
+  return account.changedRevision > account.id;
+}
+
 /**
  * Whether somebody here has decided on this person's access. Undoing then leaves both the account
  * and its key, or the next import would make a new account that knows nothing of the decision.
@@ -47,10 +60,9 @@ export function hasDirectoryId(rows: Rows, { id }: AccountRow): boolean {
 export function hasAccessDecision(rows: Rows, account: AccountRow): boolean {
   if (importsIgnoreAccess(rows.meta)) return false;
   const { source, roleSource } = originOf(rows, account.id);
-  // An account's id is the revision that made it. One that came deactivated has not changed since.
-  if (account.deleted || (account.deactivated && account.changedRevision > account.id)) return true;
-  // Any other account stays anyway, and undoing is how the owner takes a wrong match back.
-  if (source !== Source.import) return false;
+  if (account.deleted || wasDeactivatedHere(rows, account)) return true;
+  // These accounts stay anyway. They lose their keys, so that the owner can correct a wrong match.
+  if (source !== Source.import || isInUse(account)) return false;
   const isAddressPaused = !account.deactivated && !isCredentialValid(rows, account.id, Kind.email);
   return hasDirectoryId(rows, account) || roleSource !== Source.import || isAddressPaused;
 }
@@ -64,24 +76,43 @@ export function keepInvitationPaused(context: ApplyContext, account: AccountRow)
   if (!isCredentialValid(state, account.id, Kind.email)) pauseEmail(context, account);
 }
 
-/** Whether an admin's link or address leads into the account now. */
-export function isInvitedByAdmin(rows: Rows, { id, linkHash }: AccountRow): boolean {
-  const works = (kind: number) =>
-    credentialOf(rows, id, kind).proof === Proof.admin && isCredentialValid(rows, id, kind);
-  return (
-    (linkHash !== "" && works(Kind.link)) || (mailboxOf(rows, id).email !== "" && works(Kind.email))
-  );
+/** The receiver gets the account's keys, so the next import would give it the paused address. */
+export function passOnAddressPause(context: ApplyContext, from: AccountRow, to: AccountRow): void {
+  const { state } = context;
+  if (importsIgnoreAccess(state) || isInUse(to)) return;
+  if (credentialOf(state, from.id, Kind.email).proof !== Proof.none) return;
+  const own = credentialOf(state, to.id, Kind.email);
+  if (own.proof === Proof.admin || mailboxOf(state, to.id).email === "")
+    saveCredential(context, { ...own, proof: Proof.none });
 }
 
-/** An import's address may replace an admin's. It never brings back a paused or removed one. */
-export function takesImportedAddress(rows: Rows, { id }: AccountRow): boolean {
-  const { proof } = credentialOf(rows, id, Kind.email);
-  return proof === Proof.admin || (proof === Proof.unknown && mailboxOf(rows, id).email === "");
+/** The password link and the address that lead into the account now. */
+export function workingInvitations(rows: Rows, account: AccountRow): string[] {
+  const hasLink = account.linkExpiresAtMs > 0 && isCredentialValid(rows, account.id, Kind.link);
+  return [hasLink ? account.linkHash : "", usableEmail(rows, account.id)].filter(Boolean);
+}
+
+/** Whether an account that nobody has used gets the address that the export has for it. */
+export function takesImportedAddress(
+  rows: Rows,
+  account: AccountRow,
+  { email, accountId, standing }: ImportPersonCommand,
+): boolean {
+  const holderId = rows.db.get(MAILBOX_AT, email)?.accountId ?? account.id;
+  if (email === "" || account.bot || holderId !== account.id) return false;
+  const isMapped = accountId !== 0;
+  const lacksAddress = !isMapped && mailboxOf(rows, account.id).email === "";
+  if (importsIgnoreAccess(rows.meta)) return lacksAddress;
+  const { proof } = credentialOf(rows, account.id, Kind.email);
+  // The import pauses an admin's address, so it brings its own. A leaver's may have changed hands.
+  if (proof === Proof.admin) return !standing?.deactivated;
+  // With any other proof, an address was removed or paused here.
+  return lacksAddress && proof === Proof.unknown;
 }
 
 /**
- * The next chat takes an exported address for its owner's word. A leaver's is paused there too,
- * and keeps them from signing on as a newcomer.
+ * The next chat trusts an exported address as if its own owner had set it. A leaver's address can
+ * go along, since the import pauses it, and it then keeps them from signing on as a newcomer.
  */
 export function isAddressFitToExport(rows: Rows, { id, deactivated }: AccountRow): boolean {
   const isAdminsWord = credentialOf(rows, id, Kind.email).proof === Proof.admin;

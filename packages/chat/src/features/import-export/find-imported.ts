@@ -11,6 +11,7 @@ import { cut, foldName, roomKeyOf, validateUsername } from "../../text.ts";
 import { MAILBOX_AT, resolve, usernameFrom } from "../identity/index.ts";
 import { importedAs, importedMessage, originOfChat, wasImported } from "../shared/import-store.ts";
 import { USER_GROUP_BY_NAME } from "../shared/user-group-store.ts";
+import { otherHolderOf } from "./access-rules.ts";
 import { addressIn, BY_OWNER, checkCount, ROOM_STEM } from "./imports.ts";
 
 const PUBLIC_ROOM = ROOMS.where("visibility = 1 AND deleted = 0 AND name_key = ?");
@@ -60,6 +61,7 @@ function matchOf(rows: ReadContext, query: ImportQuery, withMembers: boolean): I
     members: withMembers && room && !isPublic(room) ? rows.db.all(IMPORTED_MEMBERS, id) : [],
     names: query.name || query.email ? namesFor(rows, query) : undefined,
     namesake: named && namesakeOf(rows, named),
+    botHolder: otherHolderOf(rows, id)?.username,
     public: (room && !room.deleted && isPublic(room)) || undefined,
   };
 }

@@ -12,6 +12,7 @@ import {
   RoomVisibility,
   ThreadSummary,
 } from "@parley/protocol";
+import { ROOM_WORDS } from "@parley/protocol/text";
 import { NO_BYTES } from "../../bytes.ts";
 import {
   checkId,
@@ -40,7 +41,11 @@ import {
 import { type ApplyContext, memberChange } from "../../state/context.ts";
 import type { ChatState } from "../../state/state.ts";
 import type { AccountRow, MemberRow, RoomRow } from "../../state/tables.ts";
-import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
+import {
+  STATE_VERSION_0_3_0,
+  STATE_VERSION_0_4_0,
+  STATE_VERSION_0_5_0,
+} from "../../state-version.ts";
 import {
   checkLine,
   cut,
@@ -57,10 +62,11 @@ import {
   checkEmail,
   checkNames,
   checkStem,
+  checkUsernameFree,
   createPerson,
   displayNameFrom,
-  MAILBOX_AT,
-  mailboxOf,
+  identityTexts,
+  newGroup,
   normaliseNames,
   numbered,
   pauseEmail,
@@ -68,6 +74,7 @@ import {
   Source,
   saveBot,
   saveEmail,
+  saveGroup,
   setActiveBy,
   usernameFrom,
   validateEmail,
@@ -79,10 +86,10 @@ import {
   foundRoom,
   memberOrBlank,
   membershipChangedEvent,
-  publishRoom,
   roomResetEvent,
   setRoleOf,
 } from "../rooms/index.ts";
+import { changed } from "../shared/audit-log.ts";
 import {
   checkMessageKey,
   DATE_BREAKS,
@@ -90,11 +97,13 @@ import {
   IMPORTED_SPANS,
   importedAs,
   importedMessagesOf,
+  KEYS_OF,
   saveKey,
   wasImported,
 } from "../shared/import-store.ts";
-import { isInvitedByAdmin, otherHolderOf, takesImportedAddress } from "./access-rules.ts";
+import { otherHolderOf, takesImportedAddress, workingInvitations } from "./access-rules.ts";
 import { followAsRead, followCount } from "./imported-follows.ts";
+import { mergeSettings } from "./merged-rooms.ts";
 import { texts } from "./texts.ts";
 
 const KEY: Line = { what: "The key", bytesMax: 128 };
@@ -143,32 +152,24 @@ const importPerson = write("importPerson", {
     if (state.account(knownId)?.deleted) return { accountId: knownId };
     const id = knownId || command.accountId;
     const account = id === 0 ? newAccount(context, command) : accountOf(context, id);
-    const wasInvited = !importsIgnoreAccess(state) && isInvitedByAdmin(state, account);
-    saveKey(context, sourceKey, account.id);
+    const isOf040 = importsIgnoreAccess(state);
+    const isUnused = !isInUse(account) && !account.owner;
+    const invitations = isUnused && !isOf040 ? workingInvitations(state, account) : [];
+    const notes = id === 0 && !isOf040 ? { cameDeactivated: account.deactivated } : {};
+    saveKey(context, sourceKey, account.id, notes);
+    if (!isUnused) return { accountId: account.id };
     // Until somebody uses the account, a later export knows better.
-    if (!isInUse(account) && !account.owner) {
-      if (takesAddress(state, account, command)) {
-        saveEmail(context, account, email, provenanceFrom(owner));
-        // It may have gone to a newcomer.
-        if (account.deactivated) pauseEmail(context, account);
-      }
-      if (command.accountId === 0 && command.standing?.deactivated)
-        setActiveBy(context, Source.admin, account, false);
+    if (takesImportedAddress(state, account, command)) {
+      saveEmail(context, account, email, provenanceFrom(owner));
+      // It may have gone to a newcomer.
+      if (account.deactivated) pauseEmail(context, account);
     }
-    return { accountId: account.id, invitationEnded: wasInvited || undefined };
+    const hasEnded = invitations.some((one) => !workingInvitations(state, account).includes(one));
+    if (command.accountId === 0 && command.standing?.deactivated)
+      setActiveBy(context, Source.admin, account, false);
+    return { accountId: account.id, invitationEnded: hasEnded || undefined };
   },
 });
-
-function takesAddress(
-  state: ChatState,
-  account: AccountRow,
-  { email, accountId }: ImportPersonCommand,
-): boolean {
-  const holderId = state.db.get(MAILBOX_AT, email)?.accountId ?? account.id;
-  if (email === "" || account.bot || holderId !== account.id) return false;
-  if (!importsIgnoreAccess(state)) return takesImportedAddress(state, account);
-  return accountId === 0 && mailboxOf(state, account.id).email === "";
-}
 
 function newAccount(context: ApplyContext, command: ImportPersonCommand): AccountRow {
   const { displayName, sealKey, standing } = command;
@@ -245,13 +246,7 @@ function namedRoom(context: ApplyContext, command: ImportRoomCommand): RoomRow {
   const isWanted = command.merge && !importsAsIn030(state);
   const isEmpty = holder?.lastSeq === 0 && !wasImported(state, holder.id);
   if (holder && (isWanted || isEmpty) && !state.membersOf(holder.id).some(isGuest)) {
-    const taken = {
-      topic: holder.topic || topic,
-      announcements: holder.announcements || announcements,
-    };
-    state.saveRoom(holder, { ...taken, infoRevision: context.revision });
-    context.roomActivity(holder);
-    publishRoom(context, holder);
+    mergeSettings(context, holder, command);
     return holder;
   }
   let end = "";
@@ -309,7 +304,7 @@ const importMembers = write("importMembers", {
       const event = membershipChangedEvent(revision, room, accountOf(context, accountId), role);
       context.toRoom(roomId, event, accountId);
     }
-    return { heldBotIds };
+    return heldBotIds.length > 0 ? { heldBots: { accountIds: heldBotIds } } : {};
   },
 });
 
@@ -346,6 +341,29 @@ const importFollowers = write("importFollowers", {
   },
 });
 
+const importUserGroup = write("importUserGroup", {
+  ...IMPORTING,
+  since: STATE_VERSION_0_5_0,
+  costUs: 2_000,
+  prepare: ({ name }) => ({ name }),
+  normalise(draft) {
+    const name = validateUsername(draft.name);
+    return { name, nameKey: foldName(name) };
+  },
+  check({ name, nameKey }) {
+    checkNames({ username: name, usernameKey: nameKey, displayName: name });
+    ensure(!ROOM_WORDS.includes(nameKey), identityTexts.groupCalls({ name }));
+  },
+  audit: ({ name }) => ({ action: "group.create", detail: changed({ name }) }),
+  apply(context, _owner, { name, nameKey }) {
+    checkUsernameFree(context, { username: name, usernameKey: nameKey });
+    const group = { ...newGroup(context), name, nameKey };
+    saveGroup(context, group, { add: [], remove: [] });
+    saveKey(context, `user group ${group.id}`, group.id);
+    return { groupId: group.id };
+  },
+});
+
 /** A default room took them in with their account, before the import could say as what. */
 function placeEarlyMember(
   context: ApplyContext,
@@ -375,10 +393,14 @@ export function hasPlace(state: ChatState, room: RoomRow, accountId: number): bo
 }
 
 export const IMPORTS_FEATURE: Feature = {
-  operations: [importPerson, importRoom, importMembers, importFollowers],
+  operations: [importPerson, importRoom, importMembers, importFollowers, importUserGroup],
   tables: [
     keptAfterAccount(IMPORTED, "Otherwise the next import would create the account again."),
     impersonal(IMPORTED_SPANS),
     impersonal(DATE_BREAKS),
   ],
+  onStandingChanged({ db }, { id }) {
+    for (const key of db.all(KEYS_OF, id))
+      if (key.cameDeactivated) db.update(IMPORTED, key, { cameDeactivated: false });
+  },
 };

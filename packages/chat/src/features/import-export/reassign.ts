@@ -41,15 +41,19 @@ import {
   passOwnership,
   roomResetEvent,
 } from "../rooms/index.ts";
-import { IMPORTED, saveKey } from "../shared/import-store.ts";
-import { HELD_IMPORTED_ROOMS, hasDirectoryId } from "./access-rules.ts";
+import { KEYS_OF, saveKey } from "../shared/import-store.ts";
+import {
+  HELD_IMPORTED_ROOMS,
+  hasDirectoryId,
+  passOnAddressPause,
+  wasDeactivatedHere,
+} from "./access-rules.ts";
 import { followAsRead, followCount } from "./imported-follows.ts";
 import { FOLLOWED } from "./imported-messages.ts";
 import { hasPlace } from "./imports.ts";
 import { REASSIGNMENTS, type Reassignment, reassignMessages } from "./reassign-messages.ts";
 import { texts } from "./texts.ts";
 
-const KEYS = IMPORTED.where("id = ?");
 const IDS_AFTER = scalar("SELECT id FROM imported WHERE id > ? ORDER BY id");
 
 const reassignImported = write("reassignImported", {
@@ -101,6 +105,12 @@ const reassignImported = write("reassignImported", {
 function checkMayGiveAway(context: ApplyContext, from: AccountRow): void {
   const { state, db } = context;
   ensure(!hasDirectoryId(state, from), texts.reassignManaged({ name: from.username }));
+  // Deleting the account would free a leaver's address. The first step deactivates it too.
+  const hasBegun = db.get(REASSIGNMENTS.byKey, from.id) !== undefined;
+  ensure(
+    hasBegun || !wasDeactivatedHere(state, from),
+    texts.reassignDeactivated({ name: from.username }),
+  );
   if (db.all(HELD_IMPORTED_ROOMS).some((id) => mayHaveHistory(context, state.room(id), from.id))) {
     throw denied(texts.reassignHeld({ name: from.username }), "legal_hold");
   }
@@ -133,10 +143,11 @@ function begin(context: ApplyContext, from: AccountRow, to: AccountRow, job?: Re
   ensure(!earlier, `Its history is being given to ${earlier?.username}. Finish that first.`);
   const isFree = db.get(REASSIGNMENTS.byKey, to.id) === undefined;
   ensure(isFree, `The history of ${to.username} is being given to another account.`);
-  const keys = db.all(KEYS, from.id);
+  const keys = db.all(KEYS_OF, from.id);
   ensure(keys.length > 0 || job !== undefined, `No import has given history to ${from.username}.`);
   for (const { sourceKey } of keys) saveKey(context, sourceKey, to.id);
   db.put(REASSIGNMENTS, { ...REASSIGNMENTS.blank, accountId: from.id, receiverId: to.id });
+  passOnAddressPause(context, from, to);
   setActiveBy(context, Source.admin, from, false);
   return { first: true };
 }

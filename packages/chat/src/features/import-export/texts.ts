@@ -5,5 +5,7 @@ export const { english, texts } = declareTexts({
   importHeldBot:
     "{holder} holds the bot {name}, so it gets no private history. Adopt it, and import again.",
   reassignManaged: "The directory knows the account {name}, so its history stays with it.",
+  reassignDeactivated:
+    "The account {name} was deactivated here. To reassign its history, reactivate it first.",
   reassignHeld: "A room with history of {name} is on legal hold, so nothing can be reassigned.",
 });

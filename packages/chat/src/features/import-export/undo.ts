@@ -15,12 +15,14 @@ import {
   type RoomRow,
 } from "../../state/tables.ts";
 import { STATE_VERSION_0_4_0 } from "../../state-version.ts";
-import { eraseAccount, originOf, Source } from "../identity/index.ts";
+import { dropGroup, eraseAccount, originOf, Source } from "../identity/index.ts";
 import { eraseMessages } from "../messages/index.ts";
 import { dissolveRoom } from "../rooms/index.ts";
-import { IMPORTED, importedMessagesOf } from "../shared/import-store.ts";
+import { IMPORTED, importedMessagesOf, KEYS_OF, type KeyRow } from "../shared/import-store.ts";
+import { USER_GROUPS, type UserGroupRow } from "../shared/user-group-store.ts";
 import { HELD_IMPORTED_ROOMS, hasAccessDecision, keepInvitationPaused } from "./access-rules.ts";
 import { BY_OWNER } from "./imports.ts";
+import { restoreSettings } from "./merged-rooms.ts";
 
 /** For one step (P11). */
 const ROWS_MAX = 200;
@@ -38,7 +40,9 @@ const idsIn = (table: string) =>
      WHERE i.id > 0 AND NOT i.undone ORDER BY i.id`,
   );
 /** Only for reads: while commands are applied, these tables lag behind the state in memory. */
-const [ROOM_IDS, ACCOUNT_IDS] = [idsIn("rooms"), idsIn("accounts")];
+const ROOM_IDS = idsIn("rooms");
+const ACCOUNT_IDS = idsIn("accounts");
+const GROUP_IDS = idsIn("user_groups");
 const LATEST_ID = scalar(
   "SELECT id FROM imported WHERE id > 0 AND NOT undone ORDER BY id DESC LIMIT 1",
 );
@@ -54,7 +58,6 @@ const TO_UNDO = MESSAGES.where(
   `room_id = ? AND ${IS_IMPORTED} AND client_message_id >= ? AND NOT ${IS_EDITED_HERE}
    ORDER BY client_message_id LIMIT ${ROWS_MAX}`,
 );
-const KEYS_OF = IMPORTED.where("id = ?");
 const LATEST_KEYS = IMPORTED.where(`id > 0 AND NOT undone ORDER BY id DESC LIMIT ${ROWS_MAX}`);
 const ANY_SIGN_IN = scalar("SELECT 1 FROM sessions WHERE account_id = ? LIMIT 1");
 
@@ -67,6 +70,12 @@ function roomStays({ db }: Rows, { id, isDefault }: RoomRow): boolean {
 function accountStays(rows: Rows, account: AccountRow, hasToken: boolean): boolean {
   const isOurs = originOf(rows, account.id).source === Source.import;
   return !isOurs || isInUse(account) || hasToken || hasAccessDecision(rows, account);
+}
+
+/** A group that the directory has taken over stays. */
+function findGroupToRemove({ db }: Rows, id: number): UserGroupRow | undefined {
+  const group = db.get(USER_GROUPS.byKey, id);
+  return group?.title === "" ? group : undefined;
 }
 
 const previewUndoImports = read("previewUndoImports", {
@@ -101,6 +110,7 @@ const previewUndoImports = read("previewUndoImports", {
     }
     return {
       ...sum,
+      userGroups: db.all(GROUP_IDS).filter((id) => findGroupToRemove(context, id)).length,
       heldRooms: db.all(HELD_IMPORTED_ROOMS).length,
       roomNames: names.slice(0, NAMES_MAX),
     };
@@ -127,7 +137,9 @@ const undoImports = write("undoImports", {
     const id = db.number(LATEST_ID);
     const room = state.room(id);
     const account = state.account(id);
+    const group = findGroupToRemove(state, id);
     if (account) undoAccount(context, account);
+    else if (group) dropGroup(context, group);
     else if (!room) db.delete(IMPORTED, latestOtherKeys(context));
     else if (undoRoom(context, room, owner)) db.delete(IMPORTED, db.all(KEYS_OF, id));
     return { done: id === 0 };
@@ -147,10 +159,12 @@ function undoAccount(context: ApplyContext, account: AccountRow): void {
   db.delete(IMPORTED, keys);
 }
 
-/** Of files and of the stand-ins for missing roots, up to the next room or account. */
-function latestOtherKeys({ state, db }: ApplyContext): (typeof IMPORTED.blank)[] {
+/** Of files, removed groups and the stand-ins for missing roots, up to the next thing to undo. */
+function latestOtherKeys({ state, db }: ApplyContext): KeyRow[] {
   const keys = db.all(LATEST_KEYS);
-  const end = keys.findIndex(({ id }) => state.room(id) ?? state.account(id));
+  const end = keys.findIndex(
+    ({ id }) => state.room(id) ?? state.account(id) ?? findGroupToRemove(state, id),
+  );
   return end < 0 ? keys : keys.slice(0, end);
 }
 
@@ -163,6 +177,7 @@ function undoRoom(context: ApplyContext, room: RoomRow, owner: AccountRow): bool
     dissolveRoom(context, room, owner.id);
     return true;
   }
+  restoreSettings(context, room);
   const rows = db
     .all(TO_UNDO, room.id, FIRST_KEY)
     .map((row) => state.messages.update(row, { clientMessageId: UNDONE + row.id }));

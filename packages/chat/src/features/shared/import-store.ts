@@ -24,8 +24,8 @@ const STRETCHES_MAX = 256;
 const RUNS_MAX = 8;
 
 /**
- * Accounts, rooms, files and the stand-ins for missing roots. A row outlasts what it names, so that
- * no import brings that back.
+ * Accounts, rooms, user groups, files and the stand-ins for missing roots. A row outlasts what it
+ * names, so that no import brings that back.
  */
 export const IMPORTED = new Table("imported", {
   tag: 130,
@@ -35,10 +35,18 @@ export const IMPORTED = new Table("imported", {
     id: int,
     /** Its import was undone, and it stays only so that the next one finds this account. */
     undone: bool,
+    /** The import created the account deactivated, and nobody has changed its standing since. */
+    cameDeactivated: bool,
+    /** Of the topic that the import gave an existing room. The text must not outlast the room. */
+    topicHash: text,
+    /** The import made an existing room one for announcements. */
+    setAnnouncements: bool,
   },
   addedFrom: "undone",
   indexes: { imported_by_id: "(id)" },
 });
+export type KeyRow = Readonly<typeof IMPORTED.blank>;
+export const KEYS_OF = IMPORTED.where("id = ?");
 
 /** The days of the imported messages among each SPAN_IDS ids. */
 export const IMPORTED_SPANS = new Table("imported_spans", {
@@ -54,7 +62,6 @@ export const DATE_BREAKS = new Table("date_breaks", {
 });
 
 const FIRST_ACCOUNT = ACCOUNTS.where("id > 0 ORDER BY id LIMIT 1");
-const BY_ID = IMPORTED.where("id = ?");
 const IN_ROOM = `room_id = ? AND ${IS_IMPORTED}`;
 const BY_KEY = MESSAGES.where(`${IN_ROOM} AND client_message_id = ?`);
 const HIGHEST = scalar<string | null>(
@@ -77,12 +84,20 @@ export function importedAs({ db }: Rows, key: string): number {
   return db.get(IMPORTED.byKey, key)?.id ?? 0;
 }
 
-export function saveKey({ db }: ApplyContext, sourceKey: string, id: number): void {
-  db.put(IMPORTED, { sourceKey, id, undone: false });
+/** A key that had this id already keeps what was noted with it. */
+export function saveKey(
+  { db }: ApplyContext,
+  sourceKey: string,
+  id: number,
+  notes: Partial<KeyRow> = {},
+): void {
+  const stored = db.get(IMPORTED.byKey, sourceKey);
+  const before = stored?.id === id ? stored : IMPORTED.blank;
+  db.put(IMPORTED, { ...before, ...notes, sourceKey, id, undone: false });
 }
 
 export function wasImported({ db }: Rows, id: number): boolean {
-  return db.get(BY_ID, id) !== undefined;
+  return db.get(KEYS_OF, id) !== undefined;
 }
 
 export function checkMessageKey(key: string): void {

@@ -1,5 +1,7 @@
 // What the console and the commands of admins share.
+
 import { type Account, type AuditEntry, ParleyError, type RequestOf } from "@parley/protocol";
+import { escapeFormulas } from "@parley/protocol/text";
 import type { ParleyClient } from "../../client.ts";
 import { isoDate } from "../../platform.ts";
 
@@ -141,7 +143,5 @@ export function auditCsvLine(entry: AuditEntry): string {
     detail,
     remote,
   ];
-  const asText = (cell: string) =>
-    cell.replace(/\p{Cc}/gu, " ").replace(/(?:^|[,;])[\s"]*(?=[=+@＝＋＠－-])/g, "$&'");
-  return `${cells.map((cell) => `"${asText(`${cell}`).replaceAll('"', '""')}"`).join()}\r\n`;
+  return `${cells.map((cell) => `"${escapeFormulas(`${cell}`).replaceAll('"', '""')}"`).join()}\r\n`;
 }

@@ -8,7 +8,7 @@ type Caller = Pick<ParleyClient, "call">;
 export interface WaitingPerson {
   readonly username: string;
   readonly name: string;
-  /** Empty = none. */
+  /** Empty = none, or a paused one, to which no link may go. */
   readonly email: string;
 }
 
@@ -18,10 +18,14 @@ export async function waitingPeople(client: Caller): Promise<WaitingPerson[]> {
   let pageToken = "";
   do {
     const page = await client.call("listPeople", { pageToken });
-    for (const { account, email, hasPassword, linked } of page.people) {
+    for (const { account, email, emailPaused, hasPassword, linked } of page.people) {
       if (!account || account.bot || account.deactivated || account.lastSeenMs > 0) continue;
       if (!hasPassword && !linked)
-        waiting.push({ username: account.username, name: account.displayName, email });
+        waiting.push({
+          username: account.username,
+          name: account.displayName,
+          email: emailPaused ? "" : email,
+        });
     }
     pageToken = page.nextPageToken;
   } while (pageToken !== "");

@@ -1,10 +1,14 @@
 // Once imports are undone, none of their messages is left, and all that people wrote is. Once a
-// history is reassigned, each of its messages has the receiver as its author.
+// history is reassigned, each of its messages has the receiver as its author. A deactivation
+// outlives the undoing: the next import finds the same account, and creates no other (P13).
 import type { AppliedBatch, CommittedEntry } from "@parley/chat";
+import { STATE_VERSION_0_5_0 } from "@parley/chat/state-version";
 import {
   ImportOutcome,
+  ImportPersonResponse,
   type Message,
   ReassignImportedResponse,
+  SetAccountActiveResponse,
   UndoImportsResponse,
 } from "@parley/protocol";
 import type { Coverage } from "../../coverage.ts";
@@ -29,6 +33,9 @@ export class Corrections implements Checker {
   readonly #imported = new Map<number, Expected>();
   /** The accounts whose history is on its way. */
   readonly #moving = new Set<number>();
+  readonly #accountIdsByKey = new Map<string, number>();
+  /** Those of them that are deactivated. */
+  readonly #leaverIdsByKey = new Map<string, number>();
 
   constructor(report: Report, coverage: Coverage) {
     this.#report = report;
@@ -36,18 +43,44 @@ export class Corrections implements Checker {
   }
 
   onApplied(_nodeId: number, batch: AppliedBatch, entries: readonly CommittedEntry[]): void {
-    for (const { command, applied } of this.#first.of(batch, entries)) {
+    for (const { command, applied, stateVersion } of this.#first.of(batch, entries)) {
       const [{ op }, { outcome, index }] = [command, applied];
       if (outcome.kind !== "ok") continue;
       if (op?.$case === "importMessage" && op.value.message?.key.includes(".")) {
         const { roomId, authorId } = op.value.message;
         if (ImportOutcome.decode(outcome.response).added)
           this.#imported.set(index, { roomId, authorId, isThere: true });
+      } else if (op?.$case === "importPerson") {
+        this.#personImported(op.value.key, ImportPersonResponse.decode(outcome.response), index);
+      } else if (op?.$case === "setAccountActive") {
+        if (SetAccountActiveResponse.decode(outcome.response).revision === index)
+          this.#activeSet(op.value);
       } else if (op?.$case === "undoImports") {
+        // The rules of 0.4.0 erase them.
+        if (stateVersion < STATE_VERSION_0_5_0) this.#leaverIdsByKey.clear();
         this.#undone(UndoImportsResponse.decode(outcome.response), index);
       } else if (op?.$case === "reassignImported") {
         this.#reassigned(op.value, ReassignImportedResponse.decode(outcome.response), index);
       }
+    }
+  }
+
+  #personImported(key: string, { accountId, revision }: ImportPersonResponse, index: number): void {
+    if (revision !== index) return;
+    this.#accountIdsByKey.set(key, accountId);
+    const leaverId = this.#leaverIdsByKey.get(key);
+    if (leaverId === undefined) return;
+    this.#coverage.add("leavers-imported-again");
+    if (accountId === leaverId) return;
+    const detail = `entry ${index} replaces the deactivated account ${leaverId} with ${accountId}`;
+    this.#report({ property: PROPERTY, detail });
+  }
+
+  #activeSet({ accountId, active }: { accountId: number; active: boolean }): void {
+    for (const [key, id] of this.#accountIdsByKey) {
+      if (id !== accountId) continue;
+      if (active) this.#leaverIdsByKey.delete(key);
+      else this.#leaverIdsByKey.set(key, id);
     }
   }
 

@@ -1,8 +1,8 @@
 // CSV as spreadsheets save and open it.
 
 import { UsageError } from "@parley/platform/usage-error";
+import { toCsvLine } from "@parley/protocol/text";
 import { parse } from "csv-parse/sync";
-import { stringify } from "csv-stringify/sync";
 import { printable } from "../../../text/format.ts";
 import { decode } from "./encoding.ts";
 
@@ -120,6 +120,5 @@ export function withoutAccents(text: string): string {
 
 /** No cell becomes a formula, even in a spreadsheet that splits at another delimiter. */
 export function csvLine(cells: readonly string[], delimiter: string): string {
-  const safe = cells.map((cell) => tidy(cell).replace(/[,;][ "]*(?=[=+@-])/g, "$&'"));
-  return stringify([safe], { delimiter, escape_formulas: true });
+  return toCsvLine(cells.map(tidy), delimiter);
 }

@@ -1,11 +1,14 @@
 // What the owner does after an import: let people in, and correct what went wrong.
 import {
   type Account,
+  type CallResult,
   inviteWaiting,
+  ParleyError,
   passwordPath,
   type WaitingPerson,
   waitingPeople,
 } from "@parley/client/browser";
+import { toCsvLine } from "@parley/protocol/text";
 import { useState } from "react";
 import { formatList } from "../../../text/locale.ts";
 import { problemText } from "../../../text/problem-text.ts";
@@ -46,26 +49,12 @@ export function Afterwards({ run, onUndone }: ScreenProps & { readonly onUndone:
       },
     });
   const undo = async () => {
-    const { messages, rooms, accounts, roomNames, ...kept } =
-      await client.call("previewUndoImports");
-    const names = roomNames.map((name) => `#${plainName(name)}`);
-    const stays = {
-      messages: kept.keptMessages,
-      rooms: kept.keptRooms,
-      accounts: kept.keptAccounts,
-    };
+    const preview = await client.call("previewUndoImports");
     ask({
       title: t("move.undo"),
       action: t("move.undoAction"),
       isDanger: true,
-      fields: (
-        <>
-          <p>{t("move.undoGoes", { messages, rooms, accounts })}</p>
-          {names.length > 0 && <p>{t("move.undoRooms", { rooms: formatList(names) })}</p>}
-          <p>{t("move.undoStays", stays)}</p>
-          <p className="soft">{t("move.undoSlow")}</p>
-        </>
-      ),
+      fields: <UndoPreview preview={preview} />,
       async submit() {
         while (!(await client.call("undoImports")).done);
         onUndone();
@@ -86,6 +75,26 @@ export function Afterwards({ run, onUndone }: ScreenProps & { readonly onUndone:
   );
 }
 
+function UndoPreview({ preview }: { readonly preview: CallResult<"previewUndoImports"> }) {
+  const { messages, rooms, accounts, roomNames, userGroups = 0, ...kept } = preview;
+  const names = roomNames.map((name) => `#${plainName(name)}`);
+  const stays = {
+    messages: kept.keptMessages,
+    rooms: kept.keptRooms,
+    accounts: kept.keptAccounts,
+  };
+  return (
+    <>
+      <p>{t("move.undoGoes", { messages, rooms, accounts })}</p>
+      {names.length > 0 && <p>{t("move.undoRooms", { rooms: formatList(names) })}</p>}
+      {userGroups > 0 && <p>{t("move.undoGroups", { count: userGroups })}</p>}
+      <p>{t("move.undoStays", stays)}</p>
+      <p>{t("move.undoAccounts")}</p>
+      <p className="soft">{t("move.undoSlow")}</p>
+    </>
+  );
+}
+
 interface ReassigningProps {
   readonly from: Account;
   readonly to: Account;
@@ -94,13 +103,19 @@ interface ReassigningProps {
 
 const fullName = (account: Account) => `${personName(account)} (@${plainName(account.username)})`;
 
+/** The page's own text for a legal hold is about deleting a room, so the server's is shown. */
+function explainHold(cause: unknown): never {
+  const { reason, subject, text } = ParleyError.from(cause);
+  throw subject === "legal_hold" ? new ParleyError(reason, text) : cause;
+}
+
 function Reassigning({ from, to, onDone }: ReassigningProps) {
   const { client } = useChat();
   const { run, isBusy, problem } = useAction();
   const [isDone, setDone] = useState(false);
   const reassign = async () => {
     const request = { accountId: from.id, receiverId: to.id };
-    while (!(await client.call("reassignImported", request)).done);
+    while (!(await client.call("reassignImported", request).catch(explainHold)).done);
     setDone(true);
     onDone();
   };
@@ -178,10 +193,9 @@ function Invitations({ waiting }: { readonly waiting: readonly WaitingPerson[] }
   );
 }
 
-/** No cell becomes a formula. Without the mark, Excel misreads accents. */
+/** Without the mark, Excel misreads accents. */
 function download(rows: readonly string[][]): void {
-  const cell = (text: string) => `"${text.replace(/^(?=[=+@-])/, "'").replaceAll('"', '""')}"`;
-  const lines = rows.map((cells) => `${cells.map(cell).join()}\r\n`);
+  const lines = rows.map((cells) => toCsvLine(cells));
   const href = URL.createObjectURL(new Blob(["\ufeff", ...lines], { type: "text/csv" }));
   Object.assign(document.createElement("a"), { href, download: "parley-links.csv" }).click();
   setTimeout(() => URL.revokeObjectURL(href), 60_000);

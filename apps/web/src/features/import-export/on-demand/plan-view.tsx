@@ -2,10 +2,13 @@
 
 import { RoomVisibility } from "@parley/client/browser";
 import {
+  describeAccess,
+  listRoomRoles,
   type Plan,
   type PlannedPerson,
   type PlannedRoom,
   sharedAccounts,
+  toRole,
 } from "@parley/slack/import";
 import { useState } from "react";
 import { formatList } from "../../../text/locale.ts";
@@ -27,10 +30,9 @@ const PERSON_TEXTS = {
   map: "move.why.map",
 } as const;
 const ROLE_TEXTS = {
-  owner: "move.role.owner",
+  admin: "move.role.admin",
   guest: "move.role.guest",
   bot: "move.role.bot",
-  deactivated: "move.role.deactivated",
 } as const;
 const ROOM_TEXTS = {
   new: "move.room.new",
@@ -47,6 +49,8 @@ interface PlanProps {
 
 const nameOf = ({ displayName, slackName }: PlannedPerson) =>
   plainName(displayName ? `${displayName} (${slackName})` : slackName);
+
+const isSlackOwner = ({ fields }: PlannedPerson) => fields.is_primary_owner === true;
 
 export function PlanView({
   move,
@@ -72,6 +76,11 @@ export function PlanView({
       <p>{t("move.summary", { people, rooms, conversations })}</p>
       <Rooms move={move} plan={plan} />
       <People move={move} plan={plan} />
+      {describeAccess(plan).map((note) => (
+        <p key={note.english} className="notice">
+          {inPageLanguage(note)}
+        </p>
+      ))}
       {shared.map((text) => (
         <div key={text} className="fields">
           <Alert text={text} />
@@ -124,7 +133,7 @@ function useListed<Row>(all: readonly Row[], textOf: (row: Row) => string) {
 function People({ move, plan }: PlanProps) {
   const { username: own } = useChat().signIn;
   // Those who get an existing account come first, and Slack's owner, who is likely to be here.
-  const rank = ({ accountId, role }: PlannedPerson) => Number(!accountId && role !== "owner");
+  const rank = (one: PlannedPerson) => Number(!one.accountId && !isSlackOwner(one));
   const sorted = plan.people.toSorted((x, y) => rank(x) - rank(y));
   const list = useListed(sorted, (one) => `${nameOf(one)}/${one.email}`);
   const latest = new Map(plan.people.map((one) => [one.id, one]));
@@ -172,8 +181,14 @@ function People({ move, plan }: PlanProps) {
 }
 
 function SlackPerson({ person }: { readonly person: PlannedPerson }) {
-  const { displayName, slackName, role } = person;
-  const marks = [displayName && plainName(slackName), role !== "member" && t(ROLE_TEXTS[role])];
+  const { displayName, slackName, standing } = person;
+  const role = toRole(standing);
+  const marks = [
+    displayName && plainName(slackName),
+    isSlackOwner(person) && t("move.role.owner"),
+    role !== "member" && t(ROLE_TEXTS[role]),
+    standing.deactivated && t("move.role.deactivated"),
+  ];
   return (
     <>
       <bdi>{plainName(displayName || slackName)}</bdi>
@@ -182,13 +197,23 @@ function SlackPerson({ person }: { readonly person: PlannedPerson }) {
   );
 }
 
+function RoomRoles({ room }: { readonly room: PlannedRoom }) {
+  const { owners, admins } = listRoomRoles(room);
+  const marks = [
+    owners.length > 0 && t("move.roomOwners", { names: formatList(owners.map(plainName)) }),
+    admins.length > 0 && t("move.roomAdmins", { names: formatList(admins.map(plainName)) }),
+  ];
+  return <small>{marks.filter(Boolean).join(" · ")}</small>;
+}
+
 function Rooms({ move, plan }: PlanProps) {
   const named = plan.rooms.filter(({ visibility }) => visibility !== DIRECT);
   // Those that need a choice come first.
   const sorted = named.toSorted((x, y) => Number(!x.taken) - Number(!y.taken));
   const list = useListed(sorted, ({ name }) => name);
+  const latest = (listed: PlannedRoom) => named.find(({ key }) => key === listed.key) ?? listed;
   const outcome = (listed: PlannedRoom) => {
-    const { name, why, taken } = named.find(({ key }) => key === listed.key) ?? listed;
+    const { name, why, taken } = latest(listed);
     if (taken === undefined || why === "new" || why === "imported") return t(ROOM_TEXTS[why]);
     return (
       <>
@@ -202,10 +227,11 @@ function Rooms({ move, plan }: PlanProps) {
       </>
     );
   };
-  const title = ({ name, visibility }: PlannedRoom) => (
+  const title = (room: PlannedRoom) => (
     <>
-      <bdi>#{plainName(name)}</bdi>
-      {visibility === PRIVATE && <small>{t("move.private")}</small>}
+      <bdi>#{plainName(room.name)}</bdi>
+      {room.visibility === PRIVATE && <small>{t("move.private")}</small>}
+      <RoomRoles room={latest(room)} />
     </>
   );
   return (

@@ -21,6 +21,7 @@ export const { english, t } = catalogue({
   "move.findYourself":
     "Nobody gets your account yet. If you're in the export, type {name} in your row.",
   "move.role.owner": "Owner",
+  "move.role.admin": "Admin",
   "move.role.guest": "Guest",
   "move.role.bot": "Bot",
   "move.role.deactivated": "Deactivated",
@@ -46,6 +47,8 @@ export const { english, t } = catalogue({
   "move.rooms": "Rooms",
   "move.findRooms": "Search the export's rooms",
   "move.private": "Private",
+  "move.roomOwners": "Owners: {names}",
+  "move.roomAdmins": "Admins: {names}",
   "move.mergeHint": "What was written here stays above the older, imported messages.",
   "move.room.new": "New room",
   "move.room.imported": "Here since an earlier import",
@@ -100,6 +103,9 @@ export const { english, t } = catalogue({
   "move.undoGoes":
     "This removes {messages, plural, one {# message} other {# messages}} with their reactions, {rooms, plural, one {# room} other {# rooms}} and {accounts, plural, one {# account} other {# accounts}}.",
   "move.undoRooms": "The rooms include {rooms}. A room goes even if it was here before the import.",
+  "move.undoGroups": "User groups to remove: {count}.",
+  "move.undoAccounts":
+    "Accounts stay if they were used, deactivated or given a role here, or if the directory knows them.",
   "move.undoSlow": "A long history takes several minutes. Keep this tab open.",
   "move.undoStays":
     "It keeps {messages, plural, one {# message} other {# messages}} written here, {rooms, plural, one {# room} other {# rooms}} and {accounts, plural, one {# account} other {# accounts}}.",

@@ -1,0 +1,47 @@
+// The settings that an import gives a room that was here before, and how undoing takes them back.
+
+import type { ImportRoomCommand } from "@parley/protocol";
+import { hexOf } from "../../bytes.ts";
+import { undoLeavesSettings } from "../../releases/0.4.0.ts";
+import { sha256Of } from "../../sha256.ts";
+import type { ApplyContext } from "../../state/context.ts";
+import type { RoomRow } from "../../state/tables.ts";
+import { publishRoom } from "../rooms/index.ts";
+import { KEYS_OF, saveKey } from "../shared/import-store.ts";
+
+type Settings = Pick<RoomRow, "topic" | "announcements">;
+
+const hashTopic = (topic: string): string => hexOf(sha256Of(new TextEncoder().encode(topic)));
+
+/** The room's own topic wins. */
+export function mergeSettings(
+  context: ApplyContext,
+  room: RoomRow,
+  { key, topic, announcements }: ImportRoomCommand,
+): void {
+  if (!undoLeavesSettings(context.state)) {
+    saveKey(context, key, room.id, {
+      topicHash: room.topic === "" && topic !== "" ? hashTopic(topic) : "",
+      setAnnouncements: announcements && !room.announcements,
+    });
+  }
+  saveSettings(context, room, {
+    topic: room.topic || topic,
+    announcements: room.announcements || announcements,
+  });
+}
+
+/** A topic that somebody has written since the import stays. */
+export function restoreSettings(context: ApplyContext, room: RoomRow): void {
+  const keys = context.db.all(KEYS_OF, room.id);
+  const topic = keys.some((key) => key.topicHash === hashTopic(room.topic)) ? "" : room.topic;
+  const announcements = room.announcements && !keys.some((key) => key.setAnnouncements);
+  if (topic !== room.topic || announcements !== room.announcements)
+    saveSettings(context, room, { topic, announcements });
+}
+
+function saveSettings(context: ApplyContext, room: RoomRow, settings: Settings): void {
+  context.state.saveRoom(room, { ...settings, infoRevision: context.revision });
+  context.roomActivity(room);
+  publishRoom(context, room);
+}

@@ -1,0 +1,43 @@
+// The access that an import grants or withholds. The plan and the report say it in the same words.
+import { RoomRole, RoomVisibility, type ServerText } from "@parley/protocol";
+import { type AccountRole, grantedRole, type PlannedPerson } from "./plan-people.ts";
+import type { PlannedRoom } from "./plan-rooms.ts";
+import { texts } from "./texts.ts";
+
+export interface AccessChanges {
+  /** Of the new accounts. */
+  readonly roles: { readonly username: string; readonly role: AccountRole }[];
+  /** By their usernames, who holds the bots that are kept out of private rooms. */
+  readonly heldBots: ReadonlyMap<string, string>;
+}
+
+export function planAccess(
+  people: readonly PlannedPerson[],
+  rooms: readonly PlannedRoom[],
+): AccessChanges {
+  const roles: AccessChanges["roles"] = [];
+  const heldBots = new Map<string, string>();
+  const closed = rooms.filter((room) => room.visibility !== RoomVisibility.ROOM_VISIBILITY_PUBLIC);
+  for (const person of people) {
+    const { id, username, botHolder } = person;
+    const role = grantedRole(person);
+    if (role) roles.push({ username, role });
+    if (botHolder && closed.some(({ members }) => members.some((one) => one.slackId === id)))
+      heldBots.set(username, botHolder);
+  }
+  return { roles, heldBots };
+}
+
+export function describeAccess({ roles, heldBots }: AccessChanges): ServerText[] {
+  const admins = roles.filter(({ role }) => role === "admin").map(({ username }) => username);
+  const notes = [...heldBots].map(([name, holder]) => texts.importBotKeptOut({ name, holder }));
+  if (admins.length > 0) notes.unshift(texts.importAdmins({ names: admins.sort().join(", ") }));
+  return notes;
+}
+
+/** The usernames of the room's owners and admins. Whoever is in it already keeps their role. */
+export function listRoomRoles({ members }: PlannedRoom): { owners: string[]; admins: string[] } {
+  const withRole = (role: RoomRole) =>
+    members.filter((one) => one.role === role && !one.banned).map(({ username }) => username);
+  return { owners: withRole(RoomRole.ROOM_ROLE_OWNER), admins: withRole(RoomRole.ROOM_ROLE_ADMIN) };
+}
