@@ -104,7 +104,6 @@ const LAYERS = {
     "age-encryption",
     "commander",
     "csv-parse",
-    "csv-stringify",
     "emojibase-data",
     "string-width",
     "valibot",
