@@ -79,7 +79,7 @@ export default defineConfig(({ mode }) => {
       tags: [
         {
           name: "extra",
-          description: "Needs containers, Kubernetes, conda-forge or a second browser.",
+          description: "CI leaves it out. Most need containers, conda-forge or a second browser.",
         },
       ],
       // Loading the program anew for each file would take longer than most tests do.

@@ -380,7 +380,9 @@ export class Company {
 }
 
 function shown(fields: object): string {
-  return JSON.stringify(fields, (_, value) => (value instanceof Uint8Array ? "…" : value));
+  return JSON.stringify(fields, (_, value) =>
+    value instanceof Uint8Array || value?.type === "Buffer" ? "…" : value,
+  );
 }
 
 const LIVE = ACCOUNTS.where("deleted = 0 ORDER BY id");

@@ -21,6 +21,7 @@ const SLACK_READS = [...METHODS.values()].filter(({ name }) =>
 );
 const ALL_MESSAGES = MESSAGES.where("id > 0");
 const EXPORTS_OF_ALL = scalar("SELECT revision FROM exports WHERE everything AND account_id = ?");
+const FILES_UP_TO = scalar("SELECT id FROM files WHERE message_id BETWEEN 1 AND ?");
 
 type Guesses = Readonly<Record<string, readonly unknown[]>>;
 type Fields = Record<string, unknown>;
@@ -105,14 +106,16 @@ export async function searchEverything(company: Company): Promise<void> {
     const isOwner = company.rows.account(secret.accountId)?.owner;
     // The owner may export the whole chat, and the audit log shows that she did.
     const trustedId = isOwner ? company.rows.db.get(EXPORTS_OF_ALL, secret.accountId) : undefined;
+    const exportedFiles: unknown[] = company.rows.db.all(FILES_UP_TO, trustedId ?? 0);
+    const isExported = ({ exportId, fileId }: Fields) =>
+      trustedId !== undefined && (exportId === trustedId || exportedFiles.includes(fileId));
     for (const ofOneRead of calls) {
       for (const { name, request, bytes } of ofOneRead) {
         const { text, error } = await ask(company, name, bytes, secret.value);
         if (!error && secret.wasTriedInVain && OPERATIONS[name].auth !== "none") {
           throw new Breach(`P13: a ${secret.kind} that has ended still reads`, { cause: name });
         }
-        if (!trustedId || request.exportId !== trustedId)
-          company.audiences.check(secret, text, name);
+        if (!isExported(request)) company.audiences.check(secret, text, name);
         if (error?.reason === "UNAUTHENTICATED") break;
       }
     }

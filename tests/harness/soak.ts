@@ -1,5 +1,5 @@
 // The one switch for repetitions. `npm test` and `npm run test:all` do each thing a few times, and
-// the same way in every run. `npm run soak` does it often, and with new seeds.
+// the same way in every run. `npm run soak` does it often, mostly with new seeds.
 
 /** Set by `vitest --mode soak`, which runs every file that imports this one or fast-check. */
 export const IS_SOAK = process.env.PARLEY_SOAK !== undefined;

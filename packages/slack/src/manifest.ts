@@ -178,7 +178,7 @@ function commandsOf(given: unknown) {
   return commands;
 }
 
-/** The first becomes the request URL. It is that of the events, whose `use` is empty, if any is. */
+/** The first becomes the request URL. The URL for events comes first, with an empty `use`. */
 function urlsOf(settings: Fields, commands: readonly { name: string; url: unknown }[]): AppUrl[] {
   const interactivity = fieldsOf(settings.interactivity);
   const given: (readonly [use: string, field: string, url: unknown])[] = [

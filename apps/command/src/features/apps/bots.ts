@@ -197,8 +197,17 @@ const BOT_COMMANDS: Commands = {
     takes: { name: BOT },
     async run({ name }, connected) {
       const bot = await botNamed(connected, name);
+      const { bots } = await connected.call("listBots");
+      const maker = bots.find(({ account }) => account?.id === bot.id)?.maker;
+      const { account: own } = await connected.call("getAccount");
+      const reply = await connected.call("adoptBot", { botId: bot.id });
+      if (maker?.id === own?.id)
+        return connected.print(
+          reply,
+          `${printable(bot.username)} is yours already. Nothing has changed.`,
+        );
       connected.print(
-        await connected.call("adoptBot", { botId: bot.id }),
+        reply,
         `You have adopted ${printable(bot.username)}. Its earlier tokens and request URL have ended, unless the owner gave them.`,
         connected.client.stateVersion >= SINCE_0_5_0 &&
           `So have all its webhooks and client secrets.`,

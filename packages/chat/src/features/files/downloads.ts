@@ -7,7 +7,7 @@ import { type Connection, query, scalar } from "../../sql/database.ts";
 import { canSeeMessage, readableRoom } from "../../state/access.ts";
 import type { Rows } from "../../state/context.ts";
 import { MESSAGES } from "../../state/tables.ts";
-import { exportsEverything } from "../shared/export-store.ts";
+import { isInFullExport } from "../shared/export-store.ts";
 import { fetchPiece, pieceAt } from "./file-pieces.ts";
 import { inFlight } from "./file-quotas.ts";
 import { FILE_CHUNKS, folderOf } from "./file-store.ts";
@@ -17,8 +17,11 @@ const LINK_MINUTES = 60;
 const LINK_PURPOSE = "file link";
 const LISTED_MESSAGES = 50;
 
-const ATTACHED = query<[roomId: number, size: number, seq: number, name: string]>(
-  `SELECT f.room_id, f.size, m.seq, f.name FROM files f JOIN messages m ON m.id = f.message_id
+const ATTACHED = query<
+  [roomId: number, size: number, seq: number, name: string, messageId: number]
+>(
+  `SELECT f.room_id, f.size, m.seq, f.name, m.id
+   FROM files f JOIN messages m ON m.id = f.message_id
    WHERE f.id = ? AND f.dropped = 0`,
 );
 const PREVIEW = scalar<Uint8Array | null>("SELECT preview FROM files WHERE id = ?");
@@ -34,8 +37,10 @@ const MESSAGES_WITH_FILES = scalar(
 );
 
 function readableFile(rows: Rows, id: number, fileId: number) {
-  const [roomId, size, seq, name] = rows.db.get(ATTACHED, fileId) ?? [0, 0, 0, ""];
-  if (!canSeeMessage(rows, roomId, seq, { id }) && !(seq > 0 && exportsEverything(rows, id)))
+  const attached = rows.db.get(ATTACHED, fileId);
+  if (attached === undefined) throw noFile();
+  const [roomId, size, seq, name, messageId] = attached;
+  if (!canSeeMessage(rows, roomId, seq, { id }) && !isInFullExport(rows, id, messageId))
     throw noFile();
   return { name, size };
 }

@@ -68,7 +68,7 @@ function decideAdmission(rows: Rows, person: Person): Admission {
   if (found.kind === "similar" && !person.newAccount) throw similarAccountError(found.account);
   const account = found.kind === "similar" ? undefined : found.account;
   if (account?.deactivated) throw accountDeactivated(account);
-  // An account that the directory made a guest is one only until the provider tells its role.
+  // A guest role from the directory is provisional: the first sign-in decides the real role.
   const awaitsRole = account?.guest && originOf(rows, account.id).roleSource === Source.directory;
   const isFirstRole = account === undefined || !isInUse(account) || awaitsRole === true;
   if (isFirstRole && person.needsGroups && !person.hasGroups) throw missingGroupsError();

@@ -57,7 +57,7 @@ export const CREDENTIALS = new Table("credentials", {
   columns: {
     accountId: int,
     kind: int,
-    /** Of a sign-in or a token; 0 for the kinds of which an account has one. */
+    /** Of a sign-in or a token; 0 for a kind that exists once per account. */
     id: int,
     /** Who else may know its secret; 0 = the directory, the provider or an operator. */
     issuerId: int,
@@ -175,7 +175,7 @@ export function whyPaused(rows: Rows, credential: CredentialRow): ServerText | u
   return isClaimedAccount(rows, issuer, credential) ? texts.pausedTaken : undefined;
 }
 
-/** For the kinds of which an account has one. It does not check that the account has it. */
+/** For a kind that exists once per account, such as the email address. A missing one is valid. */
 export function isCredentialValid(rows: Rows, accountId: number, kind: number): boolean {
   return whyPaused(rows, credentialOf(rows, accountId, kind)) === undefined;
 }

@@ -139,7 +139,8 @@ function resolveByEmailAlone(
   const canUsePassword = account.passwordHash !== "" && mayUsePassword(storedTeam(rows), account);
   const isAdoptable = mailboxOf(rows, account.id).mapped || !canUsePassword;
   const { formerSubject } = originOf(rows, account.id);
-  // Otherwise an admin could disconnect an account, and so pass it to the address's next holder.
+  // Only its former identity may adopt a disconnected account. Otherwise an admin could pass an
+  // account to the next holder of its address by disconnecting it.
   if (isAdoptable && formerSubject !== "" && formerSubject !== identity.subject)
     return conflict(account, "disconnected");
   if (isAdoptable && isCredentialValid(rows, account.id, Kind.email)) {

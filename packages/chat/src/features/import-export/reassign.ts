@@ -152,7 +152,7 @@ function begin(context: ApplyContext, from: AccountRow, to: AccountRow, job?: Re
   return { first: true };
 }
 
-/** Nobody can write to somebody who is deactivated, or has blocked them. */
+/** Tells the receiver by direct message, unless they are deactivated or have blocked the caller. */
 async function tell(
   node: AskedNode,
   { accountId, receiverId }: Pick<Reassignment, "accountId" | "receiverId">,

@@ -105,9 +105,10 @@ export function formAt({ db }: Rows, message: Message, revision: number): Messag
   return earlier ? { ...Message.decode(earlier.message), author: message.author } : message;
 }
 
-/** Such an account may read every room and file. The audit log has told of it. */
-export function exportsEverything(rows: Rows, accountId: number): boolean {
-  return Boolean(
-    rows.account(accountId)?.owner && rows.db.get(EXPORTS.byKey, accountId)?.everything,
-  );
+/** Whether the owner's running export of everything, which is audited, holds the message. */
+export function isInFullExport(rows: Rows, accountId: number, messageId: number): boolean {
+  const running = rows.account(accountId)?.owner
+    ? rows.db.get(EXPORTS.byKey, accountId)
+    : undefined;
+  return running?.everything === true && messageId <= running.revision;
 }
