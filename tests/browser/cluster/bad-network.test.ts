@@ -4,6 +4,7 @@ import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
 import { DirectNode } from "../../harness/direct-node.ts";
 import { seededRandom } from "../../harness/seeded-random.ts";
+import { SEED } from "../../harness/soak.ts";
 import { until } from "../../harness/until.ts";
 import { hasNoViolations, isReadable, type Person, PHONE, VIEWPORT } from "../chromium.ts";
 import { inTurns } from "../sdk-person.ts";
@@ -26,7 +27,6 @@ const stage = stageForFile({ nodes: 3 });
 
 /** Matches the SDK. */
 const CATCH_UP_EVENTS_MAX = 2_000;
-const SEED = Number(process.env.PARLEY_SEED ?? Math.floor(Math.random() * 1e9));
 const texts = (prefix: string, count: number) =>
   Array.from({ length: count }, (_, at) => `${prefix} ${at + 1}.`);
 

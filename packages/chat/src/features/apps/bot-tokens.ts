@@ -32,11 +32,11 @@ import {
   STATE_VERSION_0_5_0,
 } from "../../state-version.ts";
 import { validateSecret } from "../../text.ts";
-import { credentialOf } from "../identity/credential-store.ts";
 import {
   BOTS,
   checkMayReadAs,
   closeSignIn,
+  credentialOf,
   issue,
   Kind,
   managedBot,
