@@ -105,6 +105,16 @@ export interface Tokens {
   isSealed(botId: number, content: Uint8Array, seal: Uint8Array): boolean;
 }
 
+/** The username or email address that somebody has typed. */
+export interface SignInName {
+  readonly usernameKey: string;
+  /**
+   * What was typed, normalised. Failures are counted for this, and not for the account: a pause of
+   * both a username and an email address would show that they belong together.
+   */
+  readonly throttleKey: string;
+}
+
 export interface PasswordChecks {
   /** A PHC string. The password must have been validated. */
   hash(password: string, caller: Caller): Promise<string>;
@@ -113,7 +123,7 @@ export interface PasswordChecks {
    * NO_QUORUM when this node can't be sure that what it has is current. Several passwords: one of
    * them must be right.
    */
-  verify(usernameKey: string, passwords: readonly string[], caller: Caller): Promise<Verified>;
+  verify(name: SignInName, passwords: readonly string[], caller: Caller): Promise<Verified>;
   /** `verify` for the caller's own account. */
   verifyOwn(passwords: readonly string[], caller: Caller): Promise<Verified>;
   /** Throws RATE_LIMITED if too many attempts from the caller's address have failed. */

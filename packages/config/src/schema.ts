@@ -332,7 +332,7 @@ const sharedEntries = {
     sends_burst: about(count, "What one account may send at once.", TUNING.sendsBurst),
     login_failures_max: about(
       count,
-      "Failed logins of one account before a pause. An address gets ten times as many.",
+      "Failed logins with one username or email address before a pause. A network address gets ten times as many.",
       TUNING.loginFailuresMax,
     ),
     login_pause_ms: about(

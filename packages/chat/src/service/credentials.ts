@@ -1,7 +1,7 @@
 // Checks passwords: throttled, equally slow whether or not the account exists, and a second time
 // on a node that may be behind (P4).
 import { type Command, ParleyError, type Reason } from "@parley/protocol";
-import type { AskedNode, Caller, PasswordChecks } from "../asked-node.ts";
+import type { AskedNode, Caller, PasswordChecks, SignInName } from "../asked-node.ts";
 import { unauthenticated } from "../checks.ts";
 import type { ChatAnswer } from "../queries.ts";
 import { expectAnswer } from "../queries.ts";
@@ -74,7 +74,8 @@ export class Credentials implements PasswordChecks {
   async verifyOwn(passwords: readonly string[], caller: Caller): Promise<Stored> {
     const account = this.#parts.replica.accessCache.account(caller.identity?.accountId ?? 0);
     if (account === undefined || account.deleted) throw unauthenticated();
-    return this.verify(account.usernameKey, passwords, caller);
+    const { usernameKey } = account;
+    return this.verify({ usernameKey, throttleKey: usernameKey }, passwords, caller);
   }
 
   hash(password: string, caller: Caller): Promise<string> {
@@ -93,21 +94,25 @@ export class Credentials implements PasswordChecks {
     };
   }
 
-  async verify(usernameKey: string, passwords: readonly string[], caller: Caller): Promise<Stored> {
+  async verify(
+    { usernameKey, throttleKey }: SignInName,
+    passwords: readonly string[],
+    caller: Caller,
+  ): Promise<Stored> {
     const checkDeadline = this.#deadlineGuard(caller);
     // Checked again after queueing, since the failures ahead of it count too.
     const guard = () => {
-      this.#throttle.check(usernameKey, caller.remote);
+      this.#throttle.check(throttleKey, caller.remote);
       checkDeadline();
     };
     guard();
     const stored = await this.#read(usernameKey, caller);
     if (await this.#matches(stored, passwords, guard)) {
-      this.#throttle.succeeded(usernameKey);
+      this.#throttle.succeeded(throttleKey);
       return stored;
     }
     // Counted before anything can fail: without a quorum guessing must not be free.
-    this.#throttle.failed(usernameKey, caller.remote);
+    this.#throttle.failed(throttleKey, caller.remote);
     // Registered, or changed, on another node a moment ago? Only the log can tell.
     await becomeCurrent(this.#parts.replica, this.#parts.clock, caller);
     const current = await this.#read(usernameKey, caller);
@@ -115,7 +120,7 @@ export class Credentials implements PasswordChecks {
       current.accountId !== stored.accountId ||
       current.credentialsRevision !== stored.credentialsRevision;
     if (changed && (await this.#matches(current, passwords, guard))) {
-      this.#throttle.succeeded(usernameKey);
+      this.#throttle.succeeded(throttleKey);
       return current;
     }
     this.#parts.failedSignIns.add(current.accountId, caller.remote);

@@ -99,8 +99,8 @@ export class LoginThrottle {
   }
 
   /** Throws RATE_LIMITED, with the rest of the pause, while the name or the address must pause. */
-  check(usernameKey: string, remote: string): void {
-    this.#check(this.#names, usernameKey, this.#failuresMax);
+  check(name: string, remote: string): void {
+    this.#check(this.#names, name, this.#failuresMax);
     this.checkRemote(remote);
   }
 
@@ -109,8 +109,8 @@ export class LoginThrottle {
     this.#check(this.#remotes, remoteHost(remote), this.#failuresMax * REMOTE_FACTOR);
   }
 
-  failed(usernameKey: string, remote: string): void {
-    this.#count(this.#names, usernameKey);
+  failed(name: string, remote: string): void {
+    this.#count(this.#names, name);
     this.remoteFailed(remote);
   }
 
@@ -118,8 +118,8 @@ export class LoginThrottle {
     this.#count(this.#remotes, remoteHost(remote));
   }
 
-  succeeded(usernameKey: string): void {
-    this.#names.delete(usernameKey);
+  succeeded(name: string): void {
+    this.#names.delete(name);
   }
 
   #check(table: BoundedTable<string, Failures>, key: string, failuresMax: number): void {

@@ -45,6 +45,8 @@ const { MAIL_KIND_INVITATION: INVITATION, MAIL_KIND_PASSWORD: PASSWORD } = MailK
 
 /** Anybody can ask for these mails, so they are spaced out. */
 const FORGOTTEN_GAP_MS = 15 * 60_000;
+/** A valid id that no account has. */
+const NO_SUCH_ACCOUNT = Number.MAX_SAFE_INTEGER;
 
 function mailOf({ mail }: AskedNode): MailPort {
   if (mail !== undefined) return mail;
@@ -155,11 +157,15 @@ const whoForgot = internalRead(
   (context, { name, nowMs }: { name: string; nowMs: number }) => {
     const mailbox = context.db.get(MAILBOX_AT, unlessRefused(() => validateEmail(name)) ?? "");
     const account = mailbox ? context.account(mailbox.accountId) : context.accountByName(name);
-    return mayForget(context, account, nowMs) ? account.id : 0;
+    return mayForget(context, account, nowMs) ? account.id : NO_SUCH_ACCOUNT;
   },
 );
 
-/** Only a request that leads to a mail reaches the log. Only its use is audited. */
+/**
+ * A request reaches the log even if it leads to no mail. A quicker answer would show that an
+ * address is unknown, or belongs to the username that was asked for just before. Only a link's
+ * use is audited.
+ */
 const forgotPassword = write("forgotPassword", {
   since: STATE_VERSION_0_3_0,
   async serve(node, request, caller) {
@@ -169,8 +175,7 @@ const forgotPassword = write("forgotPassword", {
     await node.becomeCurrent(caller);
     const name = request.name.slice(0, LIMITS.emailBytesMax);
     const accountId = await node.reads.ask(whoForgot, { name, nowMs: node.wallMs() }, caller);
-    if (accountId !== 0)
-      await node.submit(node.command("forgotPassword", { accountId }, NOBODY), caller);
+    await node.submit(node.command("forgotPassword", { accountId }, NOBODY), caller);
     return NO_BYTES;
   },
   check: checkAccountId,

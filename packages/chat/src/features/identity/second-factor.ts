@@ -10,7 +10,7 @@ import { onlyRow, Table, text } from "../../sql/table.ts";
 import type { ApplyContext } from "../../state/context.ts";
 import type { AccountRow } from "../../state/tables.ts";
 import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
-import { checkLine, type Line, usernameKeyOf } from "../../text.ts";
+import { checkLine, type Line } from "../../text.ts";
 import { credentialOf, Kind, Proof, saveCredential } from "./credential-store.ts";
 import {
   checkMayEnrol,
@@ -26,7 +26,7 @@ import {
   storedFactor,
   wrongCode,
 } from "./factor-checks.ts";
-import { checkPasswordUnchanged, refuseOversizedPassword } from "./sign-ins.ts";
+import { checkPasswordUnchanged, refuseOversizedPassword, resolveSignInName } from "./sign-ins.ts";
 import { texts } from "./texts.ts";
 
 const SEAL_KEY = new Table("seal_key", { tag: 106, columns: { id: onlyRow, secret: text } });
@@ -48,9 +48,9 @@ const addSecondFactor = write("addSecondFactor", {
       codes.every(({ length }) => length === 16),
       "A recovery code has 16 characters.",
     );
-    const usernameKey = usernameKeyOf(request.username);
+    const name = await resolveSignInName(node, request.username, caller);
     const { accountId, credentialsRevision } = await node.credentials.verify(
-      usernameKey,
+      name,
       [password],
       caller,
     );

@@ -11,7 +11,7 @@ import {
   messageOf,
   ParleyError,
 } from "@parley/protocol";
-import type { AskedNode, Caller, Identity, Written } from "../../asked-node.ts";
+import type { AskedNode, Caller, Identity, SignInName, Written } from "../../asked-node.ts";
 import { hexOf } from "../../bytes.ts";
 import { ensure, isId, tooLarge, unauthenticated } from "../../checks.ts";
 import type { Feature } from "../../feature.ts";
@@ -65,12 +65,20 @@ const usernameKeyAt = internalRead("usernameKeyAt", (rows, { email }: { email: s
 });
 
 /** An email address stands for its account. An unknown one fails as an unknown username does. */
-async function usernameKeyFor(node: AskedNode, typed: string, caller: Caller): Promise<string> {
-  if (!/\S@\S/.test(typed) || typed.length > LIMITS.emailBytesMax) return usernameKeyOf(typed);
+export async function resolveSignInName(
+  node: AskedNode,
+  typed: string,
+  caller: Caller,
+): Promise<SignInName> {
+  if (!/\S@\S/.test(typed) || typed.length > LIMITS.emailBytesMax) {
+    const usernameKey = usernameKeyOf(typed);
+    return { usernameKey, throttleKey: usernameKey };
+  }
   node.credentials.checkStranger(caller);
   const email = typed.trim().replace(/[A-Z]/g, (letter) => letter.toLowerCase());
   const key = await node.reads.ask(usernameKeyAt, { email }, caller);
-  return key || `@${email}`.slice(0, LIMITS.usernameBytesMax);
+  // No username has an @.
+  return { usernameKey: key || "@", throttleKey: email };
 }
 
 const createSession = logged("createSession", LoginResponse, {
@@ -172,11 +180,11 @@ export async function signInWithPassword(
   caller: Caller,
 ): Promise<SignedIn & { revision: number }> {
   const device = validateShown(LINES.device, request.device);
-  const usernameKey = await usernameKeyFor(node, request.username, caller);
+  const name = await resolveSignInName(node, request.username, caller);
   const { token, ...hashed } = newToken(node);
   let requestId = firstRequestId;
   for (let attempt = 1; ; attempt += 1) {
-    const verified = await node.credentials.verify(usernameKey, [request.password], caller);
+    const verified = await node.credentials.verify(name, [request.password], caller);
     const { accountId, credentialsRevision } = verified;
     const proof = await proofOf(node, accountId, request.code ?? "", caller);
     const draft = { ...hashed, device, credentialsRevision, proof };
