@@ -14,8 +14,14 @@ interface Words {
   readonly tokens: ReadonlySet<string>;
 }
 
+interface Said extends Words {
+  readonly text: string;
+  /** Whether it has a keyword, by that keyword's `line`. Many people have the same ones. */
+  readonly answers: Map<string, boolean>;
+}
+
 /** A server matches one message against the keywords of many people in a row. */
-let last: (Words & { readonly text: string }) | undefined;
+let last: Said | undefined;
 const known = new WeakMap<readonly string[], readonly Words[]>();
 let tokenPattern: RegExp | undefined;
 
@@ -45,12 +51,14 @@ export function hasKeyword(text: string, keywords: readonly string[]): boolean {
   if (keywords.length === 0) return false;
   const wanted = known.get(keywords) ?? keywords.map(wordsOf).filter(({ tokens }) => tokens.size);
   known.set(keywords, wanted);
-  if (last?.text !== text) last = { ...wordsOf(text), text };
+  if (last?.text !== text) last = { ...wordsOf(text), text, answers: new Map() };
   const said = last;
-  return wanted.some(
-    ({ line, tokens }) =>
-      [...tokens].every((one) => said.tokens.has(one)) && said.line.includes(line),
-  );
+  return wanted.some(({ line, tokens }) => {
+    if (![...tokens].every((one) => said.tokens.has(one))) return false;
+    const answer = said.answers.get(line) ?? said.line.includes(line);
+    said.answers.set(line, answer);
+    return answer;
+  });
 }
 
 /** Equal for keywords that match the same messages. */

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { Message, type NotificationLevel } from "./generated/messages.ts";
 import { hasKeyword, isTooShortKeyword, keywordKey, keywordsIn } from "./keywords.ts";
 import { messageOf } from "./message-of.ts";
@@ -151,4 +151,13 @@ test.each([
     pausedUntilMs: Date.parse("2026-03-03"),
   };
   expect(isResting({ settings, pausedUntilMs: 0 }, Date.parse(at))).toBe(rests);
+});
+
+test("a text is searched once for a keyword, however many people have it (P11)", () => {
+  const text = `${"down ".repeat(3_000)}server`;
+  using includes = vi.spyOn(String.prototype, "includes");
+  const answers = Array.from({ length: 100 }, () => hasKeyword(text, ["server down"]));
+  expect(includes.mock.calls.length).toBe(1);
+  expect(answers).not.toContain(true);
+  expect(hasKeyword("server down", ["server down"])).toBe(true);
 });

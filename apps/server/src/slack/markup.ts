@@ -1,9 +1,10 @@
 // What a person has typed, in Slack's markup.
+import { CACHED_USER_GROUPS } from "@parley/chat";
 import { type NamedRooms, ROOM_NAMING } from "@parley/chat/apps";
 import type { Message } from "@parley/protocol";
 import { NAMINGS_MAX, namingsIn, whoIs } from "@parley/protocol/text";
 import { escaped, mrkdwnWith, withEmojiNames } from "@parley/slack";
-import { type Bot, channelOf, groupOf } from "./call.ts";
+import { type Bot, channelOf } from "./call.ts";
 import { idOf } from "./ids.ts";
 
 /** Slack has these two besides `channel`. */
@@ -36,12 +37,21 @@ export function commandTextOf(bot: Bot, text: string, rooms: NamedRooms): string
   return writerOf(bot, { rooms, callsRoom: true, person })(text);
 }
 
+function groupIdsByName({ bots }: Bot): Map<string, number> {
+  const ids = new Map<string, number>();
+  for (const [id, { nameKey }] of CACHED_USER_GROUPS.in(bots.accessCache)) ids.set(nameKey, id);
+  return ids;
+}
+
 function writerOf(bot: Bot, { rooms, callsRoom, person }: Naming): (prose: string) => string {
+  // One message can ask for thousands of names, so the groups are listed only once.
+  let groupIds: ReadonlyMap<string, number> | undefined;
   const find = (key: string) => {
     const account = bot.bots.accessCache.accountByKey(key);
     if (account !== undefined) return person(account.accountId, account.username) ?? "";
-    const group = groupOf(bot, key);
-    return group && `<!subteam^${idOf("S", group.id)}|@${group.name}>`;
+    groupIds ??= groupIdsByName(bot);
+    const groupId = groupIds.get(key);
+    return groupId === undefined ? undefined : `<!subteam^${idOf("S", groupId)}|@${key}>`;
   };
   const plain = (text: string) =>
     withEmojiNames(escaped(text)).replace(ROOM_NAMING, (typed, name: string) => {
@@ -50,7 +60,8 @@ function writerOf(bot: Bot, { rooms, callsRoom, person }: Naming): (prose: strin
     });
   let namings = 0;
   return (prose) => {
-    let [text, end] = ["", 0];
+    let text = "";
+    let end = 0;
     for (const { at, word } of namingsIn(prose)) {
       if (++namings > NAMINGS_MAX) break;
       const found = whoIs(word, find);

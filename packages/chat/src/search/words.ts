@@ -23,6 +23,7 @@ const WORD = new RegExp(`${ONE_UNSPACED}|${RUN}(?:'${RUN})*`, "gv");
 /** Apostrophes, and the Persian half-space. People also leave them out, or type a space. */
 const SEAMS = new RegExp(String.raw`[‘’${APOSTROPHES}\u200c]`, "g");
 const JOINED = new RegExp(`^[${UNSPACED}]`, "v");
+const HAS_JOINED = new RegExp(`[${UNSPACED}]`, "v");
 /** No part of a Korean syllable. */
 const WHOLE_LETTER = new RegExp(String.raw`[[${UNSPACED}]--[\u1100-\u11ff]]`, "v");
 
@@ -100,7 +101,8 @@ const SEAMED = /(?<![a-z\d\x80-\uffff])[a-z\d\x80-\uffff]+(?:'[a-z\d\x80-\uffff]
 export function indexedForm(text: string): string {
   // In ASCII, `invert` finds the same terms by itself.
   const isAscii = Buffer.byteLength(text) === text.length;
-  const terms = isAscii ? text : termsOf(wordsOf(text)).join(" ");
+  const words = isAscii ? text : wordsOf(text);
+  const terms = isAscii || !HAS_JOINED.test(words) ? words : termsOf(words).join(" ");
   if (!terms.includes("'")) return terms;
   return `${terms} ${(terms.match(SEAMED) ?? []).join(" ").replaceAll("'", "")}`;
 }
@@ -111,14 +113,17 @@ export function isJoined(word: string): boolean {
 
 /** Where each part of a text's words stands. */
 export function placesOf(text: string): TextRange[] {
-  const written = [...text.matchAll(PART)];
+  const written = text.match(PART) ?? [];
   // Folding them one by one would take many times as long.
-  const folded = fold(written.map(([part]) => part).join("\n")).split("\n");
+  const folded = fold(written.join("\n")).split("\n");
   const places: TextRange[] = [];
-  for (const [at, { 0: part, index: start }] of written.entries()) {
-    const place = { start, end: start + part.length };
+  let end = 0;
+  for (const [at, part] of written.entries()) {
+    const start = text.indexOf(part, end);
+    end = start + part.length;
     // One character may stand for several words, as ½ does.
-    for (const _ of folded[at]?.match(PART) ?? []) places.push(place);
+    const count = folded[at] === part ? 1 : (folded[at]?.match(PART)?.length ?? 0);
+    for (let left = count; left > 0; left -= 1) places.push({ start, end });
   }
   return places;
 }

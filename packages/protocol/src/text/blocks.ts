@@ -1,28 +1,32 @@
 // Markdown by the rules of chat: each line says what it is, and any other line is shown as typed.
 // CommonMark parsers renumber lists, eat backslashes and turn indentation into code.
-import { DEPTH_MAX, parseInline, type Syntax } from "./inline.ts";
+import { DEPTH_MAX, type OnSpan, parseInline, type Syntax } from "./inline.ts";
 import { isLanguage } from "./languages.ts";
 
 type Lines = readonly string[];
 /** Is told where things stand, by line. Each line of `text` is the end of a source line. */
 export interface Observer {
   onBlock(kind: string, firstLine: number, endLine: number): void;
-  onInline(text: string, firstLine: number, isHeading: boolean): void;
+  /** Returns the function that is told of the spans in `text`. */
+  onInline(text: string, firstLine: number, isHeading: boolean): OnSpan;
 }
 
 /** Where some lines stand in the whole text. */
 interface Place {
   readonly depth: number;
   readonly firstLine: number;
-  readonly observer?: Observer;
+  readonly observer: Observer | undefined;
 }
 
-const TOP: Place = { depth: 0, firstLine: 0 };
-const from = (place: Place, at: number): Place => ({ ...place, firstLine: place.firstLine + at });
+const TOP: Place = { depth: 0, firstLine: 0, observer: undefined };
+const from = ({ depth, firstLine, observer }: Place, at: number): Place => ({
+  depth,
+  firstLine: firstLine + at,
+  observer,
+});
 
 function inlineOf(text: string, at: number, place: Place, isHeading = false): Syntax[] {
-  place.observer?.onInline(text, place.firstLine + at, isHeading);
-  return parseInline(text);
+  return parseInline(text, false, place.observer?.onInline(text, place.firstLine + at, isHeading));
 }
 
 /** Reads the block that begins at line `at`, and returns it with the index of the next line. */
@@ -86,7 +90,7 @@ function weightOf(nodes: readonly (Syntax | string)[]): number {
 function blocksOf(lines: Lines, place: Place): Syntax[] {
   const blocks: Syntax[] = [];
   const paragraph: string[] = [];
-  const inner = { ...place, depth: place.depth + 1 };
+  const inner = { depth: place.depth + 1, firstLine: place.firstLine, observer: place.observer };
   const endParagraph = (end: number) => {
     if (paragraph.length === 0) return;
     const start = end - paragraph.length;
@@ -95,7 +99,7 @@ function blocksOf(lines: Lines, place: Place): Syntax[] {
   for (let at = 0; at < lines.length; ) {
     const line = lines[at] ?? "";
     let found: ReturnType<Rule>;
-    if (place.depth < DEPTH_MAX && line !== "")
+    if (place.depth < DEPTH_MAX && MAY_BEGIN_BLOCK.test(line))
       for (const rule of RULES) found ??= rule(lines, at, inner);
     if (found || line.trim() === "") endParagraph(at);
     else paragraph.push(line);
@@ -168,16 +172,14 @@ const list: Rule = (lines, at, place) => {
     const line = lines[end] ?? "";
     const [prefix, marker = "", number, box] = ITEM.exec(line) ?? [];
     if (prefix === undefined || !number !== !first[2]) break;
-    const indent = new RegExp(`^(?:\t| {${marker.search(/\S/) + 2},${marker.length}})`);
-    const next = endOf(lines, end + 1, (one) => one === "" || indent.test(one));
-    const below = lines.slice(end + 1, next).map((one) => one.replace(indent, ""));
+    const below = readIndented(lines, end + 1, marker);
     children.push({
       kind: "li",
       value: number ? Number(number) : undefined,
       isDone: box ? box !== " " : undefined,
       children: blocksOf([line.slice(prefix.length), ...below], from(place, end)),
     });
-    end = next;
+    end += 1 + below.length;
   }
   // Next to a plus, as in a diff, a dash is a minus.
   if (!first[2] && [lines[at - 1], lines[end]].some((line) => line?.startsWith("+ "))) {
@@ -185,6 +187,14 @@ const list: Rule = (lines, at, place) => {
   }
   return [{ kind: first[2] ? "ol" : "ul", children }, end];
 };
+
+/** The lines from `at` on that belong to the list item with this marker, without their indent. */
+function readIndented(lines: Lines, at: number, marker: string): Lines {
+  if (at === lines.length || /^\S/.test(lines[at] ?? "")) return [];
+  const indent = new RegExp(`^(?:\t| {${marker.search(/\S/) + 2},${marker.length}})`);
+  const end = endOf(lines, at, (line) => line === "" || indent.test(line));
+  return lines.slice(at, end).map((line) => line.replace(indent, ""));
+}
 
 function rowOf(cells: Lines, kind: "th" | "td"): Syntax {
   return { kind: "tr", children: cells.map((cell) => ({ kind, children: parseInline(cell) })) };
@@ -214,6 +224,8 @@ const columns: Rule = (lines, at) => {
 };
 
 const RULES = [code, quote, columns, heading, divider, list, table];
+/** No rule takes any other line, so prose is spared them all. */
+const MAY_BEGIN_BLOCK = /^ {0,3}[-*`~>#\d]|[\t|]/;
 
 /** Whether `text` ends inside a code fence. */
 export function isCodeOpen(text: string): boolean {

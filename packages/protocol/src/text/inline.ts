@@ -19,7 +19,8 @@ export const DEPTH_MAX = 12;
 export const UNSPACED =
   /[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmr}\p{sc=Mymr}]/u;
 
-const IN_ADDRESS = /[!#-;=?-_a-~\p{L}\p{M}\p{N}]/uy;
+/** One character, or a run of those that can't end an address. */
+const IN_ADDRESS = /[a-zA-Z\d]+|[!#-;=?-_a-~\p{L}\p{M}\p{N}]/uy;
 
 /** Repetitions are bounded where a failed match would be retried at every position. */
 const TOKEN = new RegExp(
@@ -37,6 +38,9 @@ const TOKEN = new RegExp(
     .join("|"),
   "gisu",
 );
+
+/** Every token has one of these, and they are many times quicker to look for. */
+const MAY_HAVE_TOKEN = /[`[<*_~@＠]|:\/\/|www\./i;
 
 /** Single marks mean what they do in other chats. `__` is missing on purpose: `__init__`. */
 const STYLES: Readonly<Record<string, readonly Wrapper[]>> = {
@@ -67,9 +71,10 @@ export interface Span {
   readonly innerTo: number;
 }
 
-type OnSpan = ((span: Span) => void) | undefined;
+export type OnSpan = ((span: Span) => void) | undefined;
 
 export function parseInline(text: string, isLabel = false, onSpan?: OnSpan): Syntax[] {
+  if (!MAY_HAVE_TOKEN.test(text)) return text === "" ? [] : [text];
   const nodes: Syntax[] = [];
   const openers: Opener[] = [];
   for (let end = 0; ; ) {

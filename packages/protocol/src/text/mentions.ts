@@ -24,6 +24,8 @@ const NAME_END = new RegExp(
   String.raw`(?<=.)(?!\p{M})(?:(?=[._-]{2}|[._-]?(?:$|${UNSPACED.source}))|(?<=${UNSPACED.source}))`,
   "gu",
 );
+/** Most words have no such place but their end, which is much quicker to see. */
+const PLAIN_NAME = /^[a-z\d]+(?:[._-][a-z\d]+)*$/;
 const AROUND_MAX = 80;
 
 /** A sign, and the word after it. A name is that word, or a beginning of it. */
@@ -39,6 +41,7 @@ export function hasMentionSign(text: string): boolean {
 
 /** `prose` is one piece of `proseOf`. */
 export function* namingsIn(prose: string): Generator<Naming> {
+  if (!hasMentionSign(prose)) return;
   for (const { index: at, 1: word = "" } of prose.matchAll(NAMING)) {
     const end = at + 1 + word.length;
     if (!isInPath(prose, at) && !GOES_ON.test(prose.slice(end, end + AROUND_MAX)))
@@ -63,7 +66,10 @@ export function whoIs<Person>(
   find: FindPerson<Person>,
 ): { readonly key: string; readonly person?: Person } | undefined {
   const folded = foldName(word).slice(0, word.length + AROUND_MAX);
-  for (const { index: end } of [...folded.matchAll(NAME_END)].reverse()) {
+  const ends = PLAIN_NAME.test(folded)
+    ? [folded.length]
+    : Array.from(folded.matchAll(NAME_END), ({ index }) => index);
+  for (const end of ends.reverse()) {
     const key = folded.slice(0, end);
     const person = key === ROOM_WORDS[0] ? undefined : find(key);
     if (person !== undefined) return { key, person };

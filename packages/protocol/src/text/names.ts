@@ -7,7 +7,7 @@ function fold(text: string): string {
 
 /** The form in which names are unique. The first round can leave work for a second. */
 export function foldName(text: string): string {
-  return fold(fold(text));
+  return /[^ -~\n]/.test(text) ? fold(fold(text)) : text.toLowerCase();
 }
 
 /** Letters that Unicode does not split into a base and an accent. */

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { parse } from "./blocks.ts";
 import type { Syntax } from "./inline.ts";
 import { formatsIn } from "./outline.ts";
@@ -71,4 +71,30 @@ test("what the editor shows is what readers see", () => {
     expect(inEditor(parts.join(""))).toEqual(forReaders(parts.join("")));
   };
   fc.assert(fc.property(texts, check), { seed: 1, numRuns: 3_000 });
+});
+
+/** How many items the methods of arrays pass to their callbacks. */
+function countVisits(work: () => void): number {
+  let visits = 0;
+  const spies = (["filter", "find", "findIndex", "findLastIndex"] as const).map((name) => {
+    const original = Array.prototype[name];
+    return vi.spyOn(Array.prototype, name).mockImplementation(function (this: unknown, visit) {
+      const counted = (...args: unknown[]) => {
+        visits += 1;
+        return Reflect.apply(visit, undefined, args);
+      };
+      return Reflect.apply(original, this, [counted]);
+    });
+  });
+  try {
+    work();
+    return visits;
+  } finally {
+    for (const spy of spies) spy.mockRestore();
+  }
+}
+
+test.each(["*a*\n", "- *a*\n+ a\n"])("many lines of %j take linear work (P11)", (lines) => {
+  const text = lines.repeat(500);
+  expect(countVisits(() => formatsIn(text))).toBeLessThan(2 * text.length);
 });

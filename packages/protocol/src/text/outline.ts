@@ -1,44 +1,78 @@
 // Where the formats of a text stand in its source, for an editor. It is the readers' parser that
 // finds them, so the two can't disagree.
 import { LINE_END, observe } from "./blocks.ts";
-import { moved, parseInline, type Span } from "./inline.ts";
+import { moved, type Span } from "./inline.ts";
 
 export interface Format extends Omit<Span, "kind"> {
   readonly kind: Span["kind"] | "pre" | "table";
 }
 
 const WHOLE_LINES = ["pre", "blockquote", "table"] as const;
-const LINE_ENDS = new RegExp(LINE_END, "g");
 
 /** A table counts as a whole, without the formats in its cells. */
 export function formatsIn(text: string): Format[] {
-  const breaks = [...text.matchAll(LINE_ENDS)];
-  const starts = [0, ...breaks.map(({ index, 0: { length } }) => index + length)];
-  const ends = [...breaks.map(({ index }) => index), text.length];
+  const starts: number[] = [];
+  const ends: number[] = [];
+  let start = 0;
+  for (const { length } of text.split(LINE_END)) {
+    starts.push(start);
+    ends.push(start + length);
+    start += length + (text.startsWith("\r\n", start + length) ? 2 : 1);
+  }
   const endOf = (line: number) => ends[line] ?? text.length;
-  let formats: Format[] = [];
+  const formats: Format[] = [];
   const isFormatted = observe(text, {
     onBlock(name, firstLine, endLine) {
       const kind = WHOLE_LINES.find((one) => one === name);
-      const [from = 0, to] = [starts[firstLine], endOf(endLine - 1)];
+      const from = starts[firstLine] ?? 0;
+      const to = endOf(endLine - 1);
       if (kind) formats.push({ kind, from, to, innerFrom: from, innerTo: to });
     },
     onInline(inline, firstLine, isHeading) {
-      const lineEnds = [...inline.matchAll(/\n|$/g)].map(({ index }) => index);
+      const lineEnds = listLineEnds(inline);
       const place = (at: number) => {
-        const line = lineEnds.findIndex((end) => end >= at);
+        const line = countBelow(lineEnds, at);
         return endOf(firstLine + line) - ((lineEnds[line] ?? 0) - at);
       };
-      const [innerFrom, to] = [place(0), place(inline.length)];
+      const innerFrom = place(0);
+      const to = place(inline.length);
       // Lines that looked like a list are read again if they turn out to be a diff.
-      if ((formats.at(-1)?.from ?? -1) >= innerFrom)
-        formats = formats.filter((one) => one.from < innerFrom || one.from >= to);
-      const from =
-        innerFrom -
-        (/#+ $/.exec(text.slice(Math.max(0, innerFrom - 7), innerFrom))?.[0].length ?? 0);
-      if (isHeading) formats.push({ kind: "strong", from, to, innerFrom, innerTo: to });
-      parseInline(inline, false, (span) => formats.push(moved(span, place)));
+      if ((formats.at(-1)?.from ?? -1) >= innerFrom) {
+        const lastBefore = formats.findLastIndex(({ from }) => from < (starts[firstLine] ?? 0));
+        const ofTheseLines = formats.splice(lastBefore + 1);
+        formats.push(...ofTheseLines.filter(({ from }) => from < innerFrom || from >= to));
+      }
+      if (isHeading) {
+        const [marks = ""] = /#+ $/.exec(text.slice(Math.max(0, innerFrom - 7), innerFrom)) ?? [];
+        formats.push({
+          kind: "strong",
+          from: innerFrom - marks.length,
+          to,
+          innerFrom,
+          innerTo: to,
+        });
+      }
+      return (span) => formats.push(moved(span, place));
     },
   });
   return isFormatted ? formats : [];
+}
+
+function listLineEnds(text: string): number[] {
+  const ends: number[] = [];
+  for (let at = text.indexOf("\n"); at !== -1; at = text.indexOf("\n", at + 1)) ends.push(at);
+  ends.push(text.length);
+  return ends;
+}
+
+/** By binary search, since a paragraph may have thousands of lines, each with a format. */
+function countBelow(ascending: readonly number[], bound: number): number {
+  let low = 0;
+  let high = ascending.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((ascending[middle] ?? bound) < bound) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

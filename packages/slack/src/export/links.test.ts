@@ -1,5 +1,6 @@
 import { messageOf, Room } from "@parley/protocol";
-import { expect, test } from "vitest";
+import { NAMINGS_MAX } from "@parley/protocol/text";
+import { expect, test, vi } from "vitest";
 import { withLinksById } from "./links.ts";
 
 const HERE = {
@@ -19,4 +20,31 @@ test.each([
   [`\`${URL}\` https://other.example.org/r/7`, 70, `\`${URL}\` https://other.example.org/r/7`],
 ])("%j, sent at %i", (body, atMs, linked) => {
   expect(withLinksById(body, atMs, HERE)).toBe(linked);
+});
+
+test("only the signs that the page shows as links become links, and code uses none up", () => {
+  const code = "`#plans` ".repeat(NAMINGS_MAX);
+  expect(withLinksById(code + "#plans ".repeat(NAMINGS_MAX + 1), 10, HERE)).toBe(
+    `${code}${"[#plans](/r/7) ".repeat(NAMINGS_MAX)}#plans `,
+  );
+});
+
+test.each(["#a ", "#é ", `#é${".".repeat(76)} `])(
+  "each character of %j is folded only a few times (P11)",
+  (unit) => {
+    const body = unit.repeat(16_000 / unit.length);
+    using normalize = vi.spyOn(String.prototype, "normalize");
+    withLinksById(body, 10, HERE);
+    expect(normalize.mock.contexts.join("").length).toBeLessThan(12 * body.length);
+  },
+);
+
+test("after the first message, no room is looked at unless it is named (P11)", () => {
+  const get = vi.fn(Reflect.get);
+  const other = new Proxy<Room>(messageOf(Room, { id: 11, name: "other" }), { get });
+  const here = { ...HERE, rooms: [other, ...HERE.rooms] };
+  withLinksById("#plans", 10, here);
+  get.mockClear();
+  withLinksById("#plans #unknown", 10, here);
+  expect(get).not.toHaveBeenCalled();
 });

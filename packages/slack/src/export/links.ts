@@ -1,7 +1,14 @@
 // Some links mean something only in this chat: a pasted address of its own, and `#name` for a room
 // that has been renamed since. As links by id, they can be given their targets in another chat.
 import type { Room } from "@parley/protocol";
-import { findRoom, formatsIn, ROOM_SIGN, roomKeyOf } from "@parley/protocol/text";
+import {
+  type Format,
+  findRoom,
+  formatsIn,
+  NAMINGS_MAX,
+  ROOM_SIGN,
+  roomKeyOf,
+} from "@parley/protocol/text";
 
 const ADDRESS = /(<?)(https?:\/\/([^\s/]+)(\/r\/\d+(?:\/\d+)?(?:\?[\w=&]+)?))(>?)/g;
 
@@ -11,30 +18,76 @@ export interface Here {
   readonly hosts: ReadonlySet<string>;
 }
 
+interface Edit {
+  readonly from: number;
+  readonly to: number;
+  readonly text: string;
+}
+
+/** Any member can write what this reads, so its time must stay linear in the length (P11). */
 export function withLinksById(body: string, atMs: number, { rooms, hosts }: Here): string {
-  if (!body.includes("#") && !body.includes("/r/")) return body;
+  if (body.search(ROOM_SIGN) === -1 && !body.includes("/r/")) return body;
   const formats = formatsIn(body);
-  const around = (at: number, ...kinds: string[]) =>
-    formats.find(({ kind, from, to }) => kinds.includes(kind) && from <= at && at < to);
-  const edits: [from: number, to: number, text: string][] = [];
-  for (const { index, 0: all, 1: open, 2: url, 3: host = "", 4: path, 5: close } of body.matchAll(
-    ADDRESS,
-  )) {
-    if (!hosts.has(host) || around(index, "code", "pre") || body[index - 1] === "[") continue;
-    const link = body.endsWith("](", index) ? path : `[${url}](${path})`;
-    edits.push([index, index + all.length, open && close ? `${link}` : `${open}${link}${close}`]);
+  const edits = [
+    ...linkAddresses(body, formats, hosts),
+    ...linkFormerNames(body, formats, rooms, atMs),
+  ];
+  let linked = "";
+  let end = 0;
+  for (const { from, to, text } of edits.sort((one, other) => one.from - other.from)) {
+    // A room's name may contain an address.
+    if (from < end) continue;
+    linked += body.slice(end, from) + text;
+    end = to;
   }
+  return linked + body.slice(end);
+}
+
+function* linkAddresses(
+  body: string,
+  formats: readonly Format[],
+  hosts: Here["hosts"],
+): Generator<Edit> {
+  const inCode = markCharacters(body, formats, ["code", "pre"]);
+  for (const match of body.matchAll(ADDRESS)) {
+    const [all, open, url, host = "", path = "", close] = match;
+    const from = match.index;
+    if (!hosts.has(host) || inCode[from] || body[from - 1] === "[") continue;
+    const link = body.endsWith("](", from) ? path : `[${url}](${path})`;
+    yield { from, to: from + all.length, text: open && close ? link : `${open}${link}${close}` };
+  }
+}
+
+/** As on the page, only the first signs are links, and a name ends before the next sign. */
+function* linkFormerNames(
+  body: string,
+  formats: readonly Format[],
+  rooms: Here["rooms"],
+  atMs: number,
+): Generator<Edit> {
+  const outsideProse = markCharacters(body, formats, ["a", "code", "pre"]);
+  const signs: number[] = [];
   for (const { index } of body.matchAll(ROOM_SIGN)) {
-    if (around(index, "a", "code", "pre")) continue;
-    const { room, end = 0 } = findRoom(body.slice(index + 1), [rooms], atMs) ?? {};
-    if (!room || roomKeyOf(body.slice(index + 1, index + 1 + end)) === roomKeyOf(room.name))
-      continue;
-    // As it was typed: the present name may be a private one.
-    edits.push([index, index + 1 + end, `[${body.slice(index, index + 1 + end)}](/r/${room.id})`]);
+    if (!outsideProse[index]) signs.push(index);
+    if (signs.length === NAMINGS_MAX) break;
   }
-  edits.sort((one, other) => other[0] - one[0]);
-  return edits.reduce(
-    (text, [from, to, link]) => text.slice(0, from) + link + text.slice(to),
-    body,
-  );
+  for (const [at, from] of signs.entries()) {
+    const found = findRoom(body.slice(from + 1, signs[at + 1]), [rooms], atMs);
+    if (found === undefined) continue;
+    const to = from + 1 + found.end;
+    if (roomKeyOf(body.slice(from + 1, to)) === roomKeyOf(found.room.name)) continue;
+    // As it was typed: the present name may be a private one.
+    yield { from, to, text: `[${body.slice(from, to)}](/r/${found.room.id})` };
+  }
+}
+
+/** Has a 1 for each character that lies in a format of these kinds. */
+function markCharacters(
+  body: string,
+  formats: readonly Format[],
+  kinds: readonly Format["kind"][],
+): Uint8Array {
+  const marks = new Uint8Array(body.length);
+  for (const { kind, from, to } of formats) if (kinds.includes(kind)) marks.fill(1, from, to);
+  return marks;
 }
