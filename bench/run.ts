@@ -5,6 +5,7 @@ import { cpus, totalmem, type } from "node:os";
 import { join } from "node:path";
 import { readOptions } from "./options.ts";
 import { pageOf, ROOT, type Run, writePlot, writeRun, writeSection } from "./pages.ts";
+import { costs } from "./parts/costs.ts";
 import { crowd } from "./parts/crowd.ts";
 import { crowds } from "./parts/crowds.ts";
 import { cable, failover } from "./parts/failover.ts";
@@ -33,6 +34,7 @@ const PARTS: Record<string, Part> = {
   versus,
   overload,
   hostile,
+  costs,
   floods,
   idle,
   failover,
