@@ -159,12 +159,10 @@ export class Apps {
       throw new Breach("P12: an app redeems another's code");
     if (breach) throw breach;
     code.isUsed = true;
-    // The owner makes a client secret for the app of the admin who then consents.
-    const isOwners = company.rows.account(clientSecret.issuerId ?? 0)?.owner;
     company.secrets.push({
       kind: "bot token",
-      person: (isOwners ? code.signIn : clientSecret).person,
-      issuerId: isOwners ? code.signIn.accountId : clientSecret.issuerId,
+      person: clientSecret.person,
+      issuerId: clientSecret.issuerId,
       accountId: code.botId,
       value: String(answer.access_token),
       scopes: code.scopes,

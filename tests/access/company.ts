@@ -46,7 +46,7 @@ export interface Person {
 
 export type SecretKind =
   | ("sign-in" | "password" | "link" | "mailed link" | "confirmation" | "invite")
-  | ("bot token" | "app token" | "webhook" | "request URL" | "client secret");
+  | ("bot token" | "app token" | "webhook" | "request URL" | "response URL" | "client secret");
 
 /** Nobody ever forgets one. */
 export interface Secret {

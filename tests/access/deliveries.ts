@@ -11,6 +11,7 @@ import { Breach, type Company, type Secret, textOf } from "./company.ts";
 import { type Outside, startJobs } from "./jobs.ts";
 
 export const JOB_STEP_MS = 1_000;
+const RESPONSE_URL = /\/slack\/responses\/([\w.-]+)/;
 
 export class Deliveries implements Outside {
   /** The kinds of receiver that content has reached. */
@@ -19,6 +20,7 @@ export class Deliveries implements Outside {
   readonly devices = new Map<string, Secret>();
   readonly #company: Company;
   readonly #subscribers = new Map<Secret, TestClient>();
+  readonly #responseUrls = new Map<Secret, Secret>();
   #jobs: JobRunner | undefined;
 
   constructor(company: Company) {
@@ -87,6 +89,18 @@ export class Deliveries implements Outside {
     const isHandedOver = !text.includes('"event_callback"') || text.includes('"app_mention"');
     if (isHandedOver) scopes.push(BotScope.BOT_SCOPE_READ);
     this.#deliver({ ...secret, scopes }, text, `an app's ${secret.kind}`);
+    const [, value] = RESPONSE_URL.exec(text.replaceAll("%2F", "/")) ?? [];
+    if (value !== undefined) this.#keepResponseUrl(secret, value);
+  }
+
+  /** The newest lasts longest, so it stands for all that came by this token or URL. */
+  #keepResponseUrl(secret: Secret, value: string): void {
+    const { secrets } = this.#company;
+    const earlier = this.#responseUrls.get(secret);
+    const newest: Secret = { ...secret, kind: "response URL", value };
+    if (earlier) secrets.splice(secrets.indexOf(earlier), 1);
+    secrets.push(newest);
+    this.#responseUrls.set(secret, newest);
   }
 
   /** Whoever reads a mailbox keeps the links that arrive there. */

@@ -1,5 +1,8 @@
 // What people do with the secrets that they have. After each step they try them all.
+
 import { BotTokenKind, RoomVisibility } from "@parley/protocol";
+import { SlackError } from "../../apps/server/src/slack/errors.ts";
+import { redeem } from "../../apps/server/src/slack/tickets.ts";
 import { hexOf } from "../../packages/chat/src/bytes.ts";
 import { CACHED_BOTS } from "../../packages/chat/src/features/identity/bot-store.ts";
 import { mailboxOf } from "../../packages/chat/src/features/identity/mail-store.ts";
@@ -110,6 +113,18 @@ export function works({ world }: Company, { kind, accountId, value }: Secret): b
   return authentication.lookUp(value, TOKEN_KINDS[kind]) !== undefined;
 }
 
+function isResponseUrlValid(company: Company, { value }: Secret): Promise<boolean> {
+  const { service, clock } = company.world;
+  const redeemed = redeem(service.bots, "responses", value, {
+    ...company.newCaller(),
+    identity: undefined,
+  });
+  return clock.finish(redeemed).then(
+    () => true,
+    (cause: unknown) => (cause instanceof SlackError ? false : Promise.reject(cause)),
+  );
+}
+
 async function readBarredRooms(
   company: Company,
   { value, barredFrom = new Set() }: Secret,
@@ -141,6 +156,8 @@ export async function tryEverything(company: Company): Promise<void> {
     } else if (kind === "invite") {
       if (breach && (await company.call("getRegistration", { inviteSecret: value }))?.invite)
         throw breach;
+    } else if (kind === "response URL") {
+      if (breach && (await isResponseUrlValid(company, secret))) throw breach;
     } else if (works(company, secret)) {
       if (breach) throw breach;
       if (kind === "bot token") await readBarredRooms(company, secret);

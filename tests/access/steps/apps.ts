@@ -85,6 +85,14 @@ export const APP_STEPS = {
     await company.call("inviteMember", { roomId, username: turn.account().username }, token);
     turn.touch(botId);
   },
+  "change an app's manifest"(turn, company) {
+    const manifest = {
+      ...MANIFEST,
+      events: [...MANIFEST.events, ...EVENTS.filter(() => turn.oneIn(3))],
+      scopes: someScopes(turn),
+    };
+    return company.call("updateBot", { botId: turn.bot().id, manifest }, turn.admin().token);
+  },
   async useApp(turn, company) {
     const [signIn, botId] = [secretOf(turn, "sign-in"), secretOf(turn, "client secret").accountId];
     for (const { token } of [{ token: signIn.value }, ...sessionsOf(company)])

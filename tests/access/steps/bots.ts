@@ -39,6 +39,17 @@ export function keepSecret(
   if (account.owner) company.audiences.passOn(secret.accountId, account.id);
 }
 
+/** A client secret goes into the app, which its maker runs while they are here. */
+function runnerOfApp(
+  company: Company,
+  botId: number,
+  admin: Session,
+): Pick<Session, "person" | "account"> {
+  const account = company.rows.account(company.rows.db.get(BOTS.byKey, botId)?.makerId ?? 0);
+  if (account === undefined || company.isGone(account.id) || account.guest) return admin;
+  return { account, person: company.factsOf(account.id).holder ?? admin.person };
+}
+
 export async function giveToken(
   turn: Turn,
   admin: Session,
@@ -58,8 +69,9 @@ export async function giveToken(
   };
   const { token } = (await company.call("createBotToken", request, admin.token)) ?? {};
   const value = `${PREFIXES[kind] ?? ""}${secret}`;
+  const holder = kind === "client secret" ? runnerOfApp(company, botId, admin) : admin;
   if (token)
-    keepSecret(company, admin, { kind, accountId: botId, value, scopes, tokenId: token.id });
+    keepSecret(company, holder, { kind, accountId: botId, value, scopes, tokenId: token.id });
 }
 
 export async function giveUrl({ company }: Turn, admin: Session, botId: number): Promise<void> {
@@ -94,6 +106,12 @@ export const BOT_STEPS = {
     if (turn.of([true, false])) await remove(company, host, { roomId, ban: true }, maker.account);
   },
   updateBot: (turn) => giveUrl(turn, turn.admin(), turn.bot().id),
+  "save a bot's request URL as it is"(turn, company) {
+    const botId = turn.secret(({ kind }) => kind === "request URL").accountId;
+    const requestUrl = company.rows.db.get(BOTS.byKey, botId)?.requestUrl;
+    const request = { botId, requestUrl, signingSecret: company.newSecret() };
+    return company.call("updateBot", request, turn.admin().token);
+  },
   async createWebhook(turn, company) {
     const [{ roomId, person, account, token }, value] = [turn.inRoom(), company.newSecret()];
     const reply = await company.call("createWebhook", { roomId, secret: value }, token);

@@ -83,7 +83,16 @@ export const THEMES = {
   accounts: namesIn(ACCOUNT_STEPS, OWN_STEPS, OUTSIDE_STEPS, ROOM_STEPS, BOT_STEPS),
   content: [...namesIn(SAMPLED_STEPS, ROOM_STEPS), "set up an app in a room", "setPush"],
   bots: [...namesIn(BOT_STEPS, APP_STEPS), "setAccountActive", "inviteMember", "send"],
-  apps: [...namesIn(APP_STEPS), "an admin leaves, or comes back", "adoptBot", "send"],
+  apps: [
+    ...namesIn(APP_STEPS),
+    "an admin leaves, or comes back",
+    "adoptBot",
+    "send",
+    "createBotToken",
+    "updateBot",
+    "revokeBotToken",
+    "save a bot's request URL as it is",
+  ],
   "imported people": [
     ...namesIn(IMPORT_STEPS),
     "setAccountActive",

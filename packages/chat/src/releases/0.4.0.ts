@@ -9,8 +9,10 @@ const isOf040 = ({ stateVersion }: Versioned): boolean => stateVersion < STATE_V
 
 /** An adopted bot kept its webhooks, and all that it had stored for others. */
 export const handsBotsOverPartly = isOf040;
-/** A token from OAuth counted as issued by whoever had consented. */
-export const attributesTokensToConsent = isOf040;
+/** An app's URLs, client secret and OAuth tokens counted as issued by whoever had saved them. */
+export const attributesAppsToCaller = isOf040;
+/** An app's response URLs outlasted the token or the request URL by which it had got them. */
+export const keepsResponseUrls = isOf040;
 /** A manifest could subscribe to events without the scope of their content. */
 export const letsEventsExceedScopes = isOf040;
 /** A bot that was a room's admin could delete anybody's message there. */

@@ -18,7 +18,7 @@ import { unauthenticated } from "../checks.ts";
 import { type Redeemed, tokenHashOf } from "../features/apps/index.ts";
 import { grantsOf } from "../grants.ts";
 import type { InternalRead } from "../operation.ts";
-import { attributesTokensToConsent } from "../releases/0.4.0.ts";
+import { attributesAppsToCaller } from "../releases/0.4.0.ts";
 import type { AppLink, AppReceiver } from "./app-link.ts";
 import type { AppLinks } from "./app-links.ts";
 import type { Dispatcher } from "./dispatcher.ts";
@@ -123,7 +123,7 @@ export class BotGateway {
     const { accountId: botId, sessionId } = caller.identity;
     const kind = BotTokenKind.BOT_TOKEN_KIND_API;
     return this.#counted(async () => {
-      const clientSecretId = attributesTokensToConsent(this.accessCache) ? undefined : sessionId;
+      const clientSecretId = attributesAppsToCaller(this.accessCache) ? undefined : sessionId;
       const tokenHash = tokenHashOf(dispatcher, kind, secret);
       const token = { botId, kind, scopes, tokenHash, roomId: 0, clientSecretId };
       await dispatcher.submit(dispatcher.command("createBotToken", token, admin, requestId), {

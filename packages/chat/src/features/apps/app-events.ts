@@ -18,7 +18,7 @@ import type { MessageRow, RoomRow } from "../../state/tables.ts";
 import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { revisionsUpTo } from "../shared/epoch-store.ts";
 import { type Post, visiblePost } from "./post-reads.ts";
-import { type AppEventKind, isOfTeam, partsFor } from "./subscriptions.ts";
+import { type AppEventKind, isOfTeam, isStillSubscribed, partsFor } from "./subscriptions.ts";
 
 /** The single events that one command settles. */
 export const SETTLED_AT_ONCE_MAX = 200;
@@ -229,6 +229,7 @@ function eventOf(rows: Rows, row: EventRow): AppEvent | undefined {
   const { accountId, number, revision, roomId, messageId, actorId, detail, atMs, part } = row;
   const kind = row.kind as AppEventKind;
   const event = { number, kind, revision, roomId, actorId, detail, atMs, part, post: undefined };
+  if (!isStillSubscribed(rows, accountId, kind, part)) return undefined;
   if (kind === "personCreated") return rows.account(actorId)?.deleted ? undefined : event;
   if (isOfTeam(kind)) {
     const room = rows.room(roomId);

@@ -16,7 +16,6 @@ import type { Feature } from "../../feature.ts";
 import { kindOf } from "../../grants.ts";
 import { everyField, write } from "../../operation.ts";
 import { handsBotsOverPartly } from "../../releases/0.4.0.ts";
-import { sha256Of } from "../../sha256.ts";
 import { bannedFromRoom, isDirect, isPublic } from "../../state/access.ts";
 import { type ApplyContext, signInChange } from "../../state/context.ts";
 import {
@@ -52,7 +51,7 @@ import {
 } from "../identity/index.ts";
 import { changeLater, LATER, type LaterRow } from "../messages/index.ts";
 import { exitRoom } from "../rooms/index.ts";
-import { credentialKindOf, stopIfUnreachable } from "./bot-tokens.ts";
+import { credentialKindOf, resealed, stopIfUnreachable } from "./bot-tokens.ts";
 import { checkBotCount } from "./bots.ts";
 import { texts } from "./texts.ts";
 
@@ -76,11 +75,6 @@ function review(context: ApplyContext, credential: CredentialRow): void {
     !db.all(CREDENTIALS_OF, bot.accountId).some((one) => one.paused && one.kind === Kind.token);
   if (hasStopped)
     tellRooms(context, credential, isOnlyWebhook ? texts.webhookStopped : texts.botStopped);
-}
-
-/** A new key ends the URLs that the app was given to answer commands and clicks. */
-function resealed(bot: BotRow): BotRow {
-  return { ...bot, sealKey: sha256Of(bot.sealKey) };
 }
 
 function setPaused({ state, changes }: ApplyContext, token: SignInRow, paused: boolean): void {

@@ -24,7 +24,10 @@ import {
 import type { Feature } from "../../feature.ts";
 import { DEFAULT_SCOPES, grantsOf, kindOf, SCOPE_NAMES, scopesOf } from "../../grants.ts";
 import { write } from "../../operation.ts";
+import { attributesAppsToCaller, keepsResponseUrls } from "../../releases/0.4.0.ts";
+import { sha256Of } from "../../sha256.ts";
 import { type ApplyContext, signInChange } from "../../state/context.ts";
+import type { ChatState } from "../../state/state.ts";
 import { type AccountRow, NEVER, PAUSED, SIGN_INS, type SignInRow } from "../../state/tables.ts";
 import {
   STATE_VERSION_0_3_0,
@@ -34,6 +37,7 @@ import {
 import { validateSecret } from "../../text.ts";
 import {
   BOTS,
+  type BotRow,
   checkMayReadAs,
   closeSignIn,
   credentialOf,
@@ -43,6 +47,7 @@ import {
   manages,
   notManaged,
   provenanceFrom,
+  saveBot,
 } from "../identity/index.ts";
 import { stopListening } from "./app-events.ts";
 import { texts } from "./texts.ts";
@@ -95,24 +100,35 @@ const createBotToken = write("createBotToken", {
       throw limitReached(texts.botTokens({ count: limit }), "bots", limit);
     }
     checkUnused(context, command);
-    return { token: tokenView(addToken(context, issuerFor(context, admin, command), command)) };
+    return {
+      token: tokenView(addToken(context, issuerFor(context, bot, admin, command), command)),
+    };
   },
 });
 
 /**
- * A token from OAuth goes to whoever has the client secret, so it must stop with them (P13). If the
- * owner made that secret, she made it for the app of whoever consents.
+ * The person who runs the bot's app: its maker, while they have access. What goes into the app must
+ * stop with them (P13), also if the owner has set it up.
  */
+export function appHolderOf(state: ChatState, bot: BotRow, caller: AccountRow): AccountRow {
+  const maker = attributesAppsToCaller(state) ? undefined : state.liveAccount(bot.makerId);
+  return maker && !maker.deactivated && !maker.guest ? maker : caller;
+}
+
 function issuerFor(
   { state }: ApplyContext,
+  bot: BotRow,
   caller: AccountRow,
-  { botId, clientSecretId }: CreateBotTokenCommand,
+  { kind, clientSecretId }: CreateBotTokenCommand,
 ): AccountRow {
+  if (kind === CLIENT_SECRET) return appHolderOf(state, bot, caller);
   if (clientSecretId === undefined) return caller;
-  const { issuerId, paused } = credentialOf(state, botId, Kind.token, clientSecretId);
+  // A token from OAuth goes to whoever has the client secret.
+  const { issuerId, paused } = credentialOf(state, bot.accountId, Kind.token, clientSecretId);
   const issuer = state.liveAccount(issuerId);
   if (issuer === undefined || paused) throw denied(untranslated("The client secret has stopped."));
-  return issuer.owner ? caller : issuer;
+  // 0.4.0 has recorded the owner for a secret that they made for the maker's app.
+  return issuer.owner ? appHolderOf(state, bot, issuer) : issuer;
 }
 
 const revokeBotToken = write("revokeBotToken", {
@@ -184,6 +200,11 @@ export function tokenView(token: SignInRow): BotToken {
   return { id, kind, scopes, roomId, createdAtMs, usedAtMs, paused };
 }
 
+/** A new key ends the URLs that the app was given to answer commands and clicks. */
+export function resealed(bot: BotRow): BotRow {
+  return { ...bot, sealKey: sha256Of(bot.sealKey) };
+}
+
 /** No events wait for an app that has neither a token nor an address. */
 export function stopIfUnreachable(context: ApplyContext, botId: number): void {
   const hasToken = context.state.signInsOf(botId).some(({ grants }) => kindOf(grants) === APP);
@@ -192,6 +213,11 @@ export function stopIfUnreachable(context: ApplyContext, botId: number): void {
 
 export const BOT_TOKENS_FEATURE: Feature = {
   operations: [createBotToken, revokeBotToken],
+  onSignInEnded(context, { signIn: { accountId, grants } }) {
+    if (grants === 0 || kindOf(grants) !== APP || keepsResponseUrls(context.state)) return;
+    const bot = context.db.get(BOTS.byKey, accountId);
+    if (bot) saveBot(context, resealed(bot));
+  },
   onEpochBegun(context, { revokeTokens }) {
     for (const token of revokeTokens ? context.state.allSignIns() : []) {
       if (token.grants === 0) continue;

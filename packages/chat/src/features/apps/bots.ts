@@ -28,7 +28,11 @@ import {
 import { erasedWithAccount, type Feature } from "../../feature.ts";
 import { notSweptWithRoom } from "../../life-cycle.ts";
 import { read, write } from "../../operation.ts";
-import { letsEventsExceedScopes } from "../../releases/0.4.0.ts";
+import {
+  attributesAppsToCaller,
+  keepsResponseUrls,
+  letsEventsExceedScopes,
+} from "../../releases/0.4.0.ts";
 import { scalar } from "../../sql/database.ts";
 import { isAdmin, isDirect, isPublic, managesNoRoom, readableRoom } from "../../state/access.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
@@ -63,7 +67,15 @@ import {
   roomRemovedEvent,
 } from "../rooms/index.ts";
 import { backlogOf, startListening } from "./app-events.ts";
-import { addToken, checkUnused, stopIfUnreachable, tokenHashOf, tokenView } from "./bot-tokens.ts";
+import {
+  addToken,
+  appHolderOf,
+  checkUnused,
+  resealed,
+  stopIfUnreachable,
+  tokenHashOf,
+  tokenView,
+} from "./bot-tokens.ts";
 import {
   COMMAND_NAME,
   checkManifest,
@@ -236,11 +248,14 @@ const updateBot = write("updateBot", {
       // So clients load the list of apps again.
       context.publishAccount(account);
     }
-    const url = { accountId: botId, kind: Kind.requestUrl, paused: account.deactivated };
-    if (requestUrl) issue(context, { ...url, ...provenanceFrom(actor) });
+    if (requestUrl) {
+      const issuer = manifest ? appHolderOf(context.state, bot, actor) : actor;
+      issueRequestUrl(context, account, issuer, requestUrl === bot.requestUrl);
+    }
     const otherUrls = command.otherUrls?.urls.length ? encode(AppUrls, command.otherUrls) : null;
+    const endsUrl = bot.requestUrl !== "" && (requestUrl ?? bot.requestUrl) !== bot.requestUrl;
     saveBot(context, {
-      ...bot,
+      ...(endsUrl && !keepsResponseUrls(context.state) ? resealed(bot) : bot),
       ...(commands && { commands: BotCommands.encode(commands).finish() }),
       ...(requestUrl !== undefined && { requestUrl, signingSecret, otherUrls }),
       ...(strictOrder !== undefined && { skipsIgnored: !strictOrder }),
@@ -252,6 +267,23 @@ const updateBot = write("updateBot", {
     return hasToken ? { verificationToken: verificationTokenOf(signingSecret) } : undefined;
   },
 });
+
+/** A URL that is saved again leads where it did, so it keeps its issuer (P13). */
+function issueRequestUrl(
+  context: ApplyContext,
+  account: AccountRow,
+  issuer: AccountRow,
+  isUnchanged: boolean,
+): void {
+  const { state } = context;
+  const before = credentialOf(state, account.id, Kind.requestUrl);
+  if (isUnchanged && before.issuerId !== 0 && !attributesAppsToCaller(state)) {
+    if (before.paused && !account.deactivated) throw denied(texts.botLeaversUrl);
+    return;
+  }
+  const url = { accountId: account.id, kind: Kind.requestUrl, paused: account.deactivated };
+  issue(context, { ...url, ...provenanceFrom(issuer) });
+}
 
 /** An app from before 0.5.0 may keep the events that it already gets without their scope. */
 function checkEventScopes(manifest: AppManifest, before: AppManifest | undefined): void {

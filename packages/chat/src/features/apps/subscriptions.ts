@@ -1,7 +1,9 @@
 // Which app gets which event. A manifest names its subscriptions as Slack does.
+
 import { type AppManifest, BotScope, MentionList } from "@parley/protocol";
 import { DEFAULT_SCOPES } from "../../grants.ts";
 import { isDirect, isPublic } from "../../state/access.ts";
+import type { Rows } from "../../state/context.ts";
 import type { ChatState } from "../../state/state.ts";
 import type { MessageRow, RoomRow } from "../../state/tables.ts";
 import { STATE_VERSION_0_4_0 } from "../../state-version.ts";
@@ -88,6 +90,20 @@ export function partsFor(
   const isMention = kind === "sent" && name !== "message.im" && mentions(state, message, botId);
   if (!isMention) return wants(name) ? [0] : [];
   return [...(wants(name) ? [1] : []), ...(wants("app_mention") ? [2] : [])];
+}
+
+/** Whether the bot's manifest still asks for an event that has waited. */
+export function isStillSubscribed(
+  rows: Rows,
+  botId: number,
+  kind: AppEventKind,
+  part: number,
+): boolean {
+  const events = manifestOf(rows, botId)?.events;
+  const name = part === 2 ? "app_mention" : NAMES[kind] || "message";
+  // Any kind of room counts, since the message's room may have changed its kind.
+  const isSame = (event: string) => event.split(".")[0] === name;
+  return events?.some(isSame) ?? true;
 }
 
 function messagesIn(room: RoomRow): string {
