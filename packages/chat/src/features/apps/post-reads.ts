@@ -1,13 +1,13 @@
 // What the edges to other chats' protocols read for a bot: messages with their sources, and rooms
 // by name. They see what the bot sees. Whoever asks has checked the token's scopes.
-import type { Message, Room } from "@parley/protocol";
+import { type Message, type Room, RoomVisibility } from "@parley/protocol";
 import { accountGone } from "../../checks.ts";
 import type { Feature } from "../../feature.ts";
 import { internalRead } from "../../operation.ts";
 import { query } from "../../sql/database.ts";
-import { canSeeMessage, isDirect, isPublic, othersIn, readableRoom } from "../../state/access.ts";
+import { canSeeMessage, isPublic, othersIn, readableRoom } from "../../state/access.ts";
 import type { Rows } from "../../state/context.ts";
-import { messagesWhere, OWN_ROOMS } from "../../state/joins.ts";
+import { messagesWhere } from "../../state/joins.ts";
 import { type MessageRow, ROOMS, type RoomRow } from "../../state/tables.ts";
 import { roomView } from "../../state/views.ts";
 import { roomKeyOf } from "../../text.ts";
@@ -31,6 +31,12 @@ const REPLIES = messagesWhere(
 );
 const STAMP = query("SELECT id, sent_at_ms FROM messages WHERE room_id = ? AND seq = ?", stampOf);
 const PUBLIC_ROOM = ROOMS.where("visibility = 1 AND deleted = 0 AND name_key = ?");
+const OWN_NAMED = query<[id: number, nameKey: string]>(
+  `SELECT r.id, r.name_key FROM members m CROSS JOIN rooms r ON r.id = m.room_id
+   WHERE m.account_id = ? AND m.role <> 0 AND r.visibility <> ${RoomVisibility.ROOM_VISIBILITY_DIRECT}
+   AND replace(r.name_key, ' ', '-') IN (SELECT replace(value, ' ', '-') FROM json_each(?))
+   ORDER BY m.room_id`,
+);
 
 export type Stamp = Pick<Message, "id" | "sentAtMs">;
 
@@ -107,7 +113,7 @@ export const postsInRange = internalRead("postsInRange", (rows, range: PostRange
 export const roomForBot = internalRead(
   "roomForBot",
   (rows, { accountId, roomId, name }: InRoom & { name: string }): Room | undefined => {
-    const room = roomId === 0 ? roomNamed(rows, accountId, name) : rows.room(roomId);
+    const room = roomId === 0 ? findRooms(rows, accountId, [name])[0] : rows.room(roomId);
     if (room === undefined || room.deleted) return undefined;
     const member = rows.memberRow(room.id, accountId);
     if (!member?.role && !isPublic(room)) return undefined;
@@ -145,22 +151,25 @@ export const roomsInText = internalRead(
 );
 
 function roomsIn(rows: Rows, accountId: number, text: string): NamedRooms {
-  const rooms = new Map<string, number>();
-  for (const [, name = ""] of text.matchAll(ROOM_NAMING).take(NAMED_ROOMS_MAX)) {
-    const room = roomNamed(rows, accountId, name);
-    if (room !== undefined) rooms.set(name, room.id);
-  }
-  return rooms;
+  const names = [...text.matchAll(ROOM_NAMING).take(NAMED_ROOMS_MAX)].map(([, name = ""]) => name);
+  const found = findRooms(rows, accountId, names);
+  return new Map(names.flatMap((name, at) => (found[at] ? [[name, found[at].id] as const] : [])));
 }
 
 /** Some tools allow no spaces in a room's name, so a hyphen may stand for one. */
-function roomNamed(rows: Rows, accountId: number, name: string): RoomRow | undefined {
-  const key = roomKeyOf(name);
-  const open = rows.db.get(PUBLIC_ROOM, key);
-  if (open !== undefined && rows.memberRow(open.id, accountId)?.role) return open;
-  const own = rows.db.all(OWN_ROOMS, accountId, 0).map(([, room]) => room);
-  const fits = (room: RoomRow) => !isDirect(room) && room.nameKey.replaceAll(" ", "-") === key;
-  return own.find((room) => !isDirect(room) && room.nameKey === key) ?? own.find(fits) ?? open;
+function findRooms(rows: Rows, accountId: number, names: string[]): (RoomRow | undefined)[] {
+  const keys = names.map(roomKeyOf);
+  let own: [id: number, nameKey: string][] | undefined;
+  return keys.map((key) => {
+    const open = rows.db.get(PUBLIC_ROOM, key);
+    if (open !== undefined && rows.memberRow(open.id, accountId)?.role) return open;
+    // A bot may be in thousands of rooms, so one query serves all the names.
+    own ??= rows.db.all(OWN_NAMED, accountId, JSON.stringify(keys));
+    const found =
+      own.find(([, name]) => name === key) ??
+      own.find(([, name]) => name.replaceAll(" ", "-") === key);
+    return found ? rows.room(found[0]) : open;
+  });
 }
 
 export function visiblePost(rows: Rows, accountId: number, id: number): Post | undefined {
