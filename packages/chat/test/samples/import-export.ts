@@ -119,6 +119,7 @@ export const samples = {
   importUserGroup: {
     calls: [{ byRole: OWNER, request: () => ({ name: "elders" }) }],
     command: { name: importedName, nameKey: importedName },
+    sharedWith: "everybody",
     weight: RARE,
   },
   reassignImported: {
