@@ -39,11 +39,16 @@ test("0.3.0: the faults of accounts", LONG, () =>
   ]),
 );
 
-test("0.4.0: a leaver keeps the token from OAuth, and an adopter gets people's views", LONG, () =>
+test("0.4.0: a leaver keeps the token from OAuth, and events exceed the scopes", LONG, () =>
   expectBreaches(storiesAbout("apps"), STATE_VERSION_0_4_0, [
     "P13: a bot token that a leaver issued works",
-    "P12: an outsider who holds a bot gets content from showView",
     "P12: a bot without the scope gets content from send",
+  ]),
+);
+
+test("0.4.0: whoever adopts an app gets people's views", LONG, () =>
+  expectBreaches(storiesAbout("apps in use"), STATE_VERSION_0_4_0, [
+    "P12: an outsider who holds a bot gets content from showView",
   ]),
 );
 

@@ -1,7 +1,7 @@
 import type { AccountRow } from "../../../packages/chat/src/state/tables.ts";
 import { type Company, hashOf, type Person, SCIM_SECRET, type Secret } from "../company.ts";
 import { logIn, type Session, sessionsOf } from "../tries.ts";
-import { disconnect, forgetRecords, isManaged } from "./outside.ts";
+import { disconnect, forgetRecords, isManaged, signOn } from "./outside.ts";
 import { join } from "./rooms.ts";
 import type { Step, Turn } from "./turn.ts";
 
@@ -96,8 +96,14 @@ export const ACCOUNT_STEPS = {
     await setActive(company, turn.admin().token, account, account.deactivated);
   },
   async "an admin leaves, or comes back"(turn, company) {
-    const account = turn.account(({ admin, owner }) => admin && !owner);
+    // One at a time, so that another is there to take over.
+    const away = company.accounts.find(({ admin, deactivated }) => admin && deactivated);
+    const account = away ?? turn.account(({ admin, owner }) => admin && !owner);
     await setActive(company, turn.owner().token, account, account.deactivated);
+    const { holder: person } = company.factsOf(account.id);
+    if (!account.deactivated || person === undefined) return;
+    if (account.linked) await signOn(company, person, { admin: true });
+    else await logIn(company, { kind: "password", person, accountId: account.id, value: "" });
   },
   async setAccountRole(turn, company) {
     const { username, id } = turn.account();

@@ -65,7 +65,10 @@ async function show(company: Company, token: Secret, request: Partial<RequestOf<
 
 export const APP_STEPS = {
   async "set up an app in a room"(turn, company) {
-    const [maker, username] = [turn.admin(), `bot${company.accounts.length}`];
+    // Among many apps, the steps would rarely build on each other.
+    if (company.accounts.filter(({ bot }) => bot).length >= 2 && !turn.oneIn(8)) return;
+    const maker = turn.admin();
+    const username = `bot${company.accounts.length}`;
     const { id: botId } =
       (await company.call("createBot", { name: username }, maker.token))?.account ?? {};
     const events = [...MANIFEST.events, ...(turn.oneIn(3) ? [] : EVENTS)];
@@ -77,7 +80,7 @@ export const APP_STEPS = {
     if (turn.oneIn(2)) await giveUrl(turn, maker, botId);
     else await giveToken(turn, maker, botId, "app token");
     turn.touch(botId);
-    if (turn.oneIn(3)) return;
+    if (turn.oneIn(2)) return;
     const { roomId, token } = turn.inRoom();
     await company.call("inviteMember", { roomId, username }, token);
     await say(company, roomId, token);
@@ -95,13 +98,23 @@ export const APP_STEPS = {
   },
   async useApp(turn, company) {
     const [signIn, botId] = [secretOf(turn, "sign-in"), secretOf(turn, "client secret").accountId];
-    for (const { token } of [{ token: signIn.value }, ...sessionsOf(company)])
-      await use(company, signInWith(company, token), { use: AppUse.APP_USE_OPEN_HOME, botId });
+    const everybody = [
+      signIn,
+      ...sessionsOf(company).map(({ token }) => signInWith(company, token)),
+    ];
     const shortcut = { use: AppUse.APP_USE_SHORTCUT, botId, shortcutId: "it" };
-    for (const { roomId, seq } of company.rows.db.all(ALL_MESSAGES))
-      await use(company, signIn, { ...shortcut, roomId, seq });
-    for (const viewId of company.apps.views.keys())
-      await use(company, signIn, { use: AppUse.APP_USE_SUBMIT, viewId });
+    const what = turn.of(["home", "shortcuts", "modals"]);
+    if (what === "home") {
+      for (const one of everybody)
+        await use(company, one, { use: AppUse.APP_USE_OPEN_HOME, botId });
+    } else if (what === "shortcuts") {
+      for (const { roomId, seq } of company.rows.db.all(ALL_MESSAGES))
+        await use(company, signIn, { ...shortcut, roomId, seq });
+    } else {
+      for (const viewId of company.apps.views.keys())
+        for (const one of everybody)
+          await use(company, one, { use: AppUse.APP_USE_SUBMIT, viewId });
+    }
   },
   async showView(turn, company) {
     const { apps } = company;

@@ -135,7 +135,8 @@ export const BOT_STEPS = {
     const isLeavers = ({ id }: AccountRow) => company.isGone(makerOf(id));
     const prefersLeavers = company.accounts.some(isLeavers) && !turn.oneIn(4);
     const { id: botId } = prefersLeavers ? turn.account(isLeavers) : turn.bot();
-    const admin = turn.admin();
+    // The owner may read everything, so another admin's adoption shows more.
+    const admin = turn.oneIn(4) ? turn.admin() : turn.session((one) => one.admin && !one.owner);
     const { account, token } = admin;
     const maker = company.rows.account(makerOf(botId));
     if (!(await company.call("adoptBot", { botId }, token)) || maker?.id === account.id) return;

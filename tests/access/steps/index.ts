@@ -93,6 +93,13 @@ export const THEMES = {
     "revokeBotToken",
     "save a bot's request URL as it is",
   ],
+  "apps in use": [
+    "set up an app in a room",
+    "showView",
+    "useApp",
+    "an admin leaves, or comes back",
+    "adoptBot",
+  ],
   "imported people": [
     ...namesIn(IMPORT_STEPS),
     "setAccountActive",

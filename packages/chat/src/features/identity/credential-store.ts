@@ -13,6 +13,7 @@ import {
 } from "@parley/protocol";
 import { administers, denied } from "../../checks.ts";
 import { recordsNoProvenance } from "../../releases/0.3.0.ts";
+import { importsIgnoreAccess } from "../../releases/0.4.0.ts";
 import { bool, int, Table } from "../../sql/table.ts";
 import { historyFloor, isInUse, isPublic } from "../../state/access.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
@@ -198,8 +199,11 @@ function isClaimedAccount(
   const account = rows.account(accountId);
   if (account === undefined) return false;
   const isManaged = rows.db.get(PROVISIONS.byKey, accountId) !== undefined;
-  const wasManaged = originOf(rows, accountId).source === Source.directory;
-  const isForKnownPerson = isManaged || wasManaged || wasImported(rows, accountId);
+  const { source } = originOf(rows, accountId);
+  const wasManaged = source === Source.directory;
+  // A reassignment takes the import's keys away first, and may then be interrupted.
+  const isFromImport = source === Source.import && !importsIgnoreAccess(rows.meta);
+  const isForKnownPerson = isManaged || wasManaged || isFromImport || wasImported(rows, accountId);
   return isInUse(account) || isForKnownPerson || readsMore(rows, account, issuer, revision);
 }
 
