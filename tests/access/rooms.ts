@@ -1,6 +1,6 @@
 // Watches rooms and messages change, whichever operation changes them. Each change widens audiences
 // only as far as the person who caused it was entitled to share.
-import { RoomRole } from "@parley/protocol";
+import { RoomRemovalReason, RoomRole } from "@parley/protocol";
 import { isHeld } from "../../packages/chat/src/features/shared/retention-store.ts";
 import { isDirect, isPublic } from "../../packages/chat/src/state/access.ts";
 import {
@@ -14,6 +14,7 @@ import type { Content } from "./audiences.ts";
 import { Breach, type Company, textOf } from "./company.ts";
 
 const OWNER = RoomRole.ROOM_ROLE_OWNER;
+const LEFT = RoomRemovalReason.ROOM_REMOVAL_REASON_LEFT;
 const ALL_ROOMS = ROOMS.where("id > 0 ORDER BY id");
 const IN_ROOM = MEMBERS.where("room_id = ? AND role > 0");
 const CHANGED = MESSAGES.where("id > ?1 OR changed_revision > ?1 ORDER BY id");
@@ -57,17 +58,23 @@ export class Rooms {
     const { rows, world } = this.#company;
     for (const row of rows.db.all(ALL_ROOMS)) this.#observeRoom(row, cause);
     for (const row of rows.db.all(CHANGED, this.#revision)) this.#observeMessage(row, cause);
+    this.#company.workspace.observeAddresses(cause);
     this.#revision = world.log.appliedRevision;
   }
 
   #observeRoom(row: RoomRow, cause: Cause): void {
-    const { rows, audiences } = this.#company;
+    const { rows, audiences, workspace } = this.#company;
     const known = this.#rooms.get(row.id);
     const room: Room = known ?? { row, roles: new Map(), admitted: new Set(), contents: new Set() };
     const before = { ...room };
     this.#rooms.set(row.id, room);
     room.row = row;
     room.roles = new Map(rows.db.all(IN_ROOM, row.id).map((one) => [one.accountId, one.role]));
+
+    for (const id of row.deleted ? [] : before.roles.keys()) {
+      if (!room.roles.has(id) && rows.memberRow(row.id, id)?.removalReason !== LEFT)
+        workspace.noteMember(row.id, id, "removed");
+    }
 
     const mayLetIn =
       !known ||
@@ -78,6 +85,7 @@ export class Rooms {
       if (!before.roles.has(id)) {
         if (!mayLetIn && !cause.isImport)
           throw new Breach("P12: somebody lets themself into a room");
+        workspace.noteMember(row.id, id, cause.isImport ? "imported" : "admitted");
         if (!cause.isImport) room.admitted.add(id);
         for (const content of room.contents)
           if (content.isForNewcomers) this.#give(content, room, id);
@@ -147,18 +155,28 @@ export class Rooms {
   #bring(content: Content, room: Room): void {
     if (room.contents.has(content)) return;
     room.contents.add(content);
-    if (content.isForNewcomers) for (const id of room.roles.keys()) this.#give(content, room, id);
+    for (const id of content.isForNewcomers ? room.roles.keys() : []) {
+      // Whoever let a bot in did not share with its holders what an import would bring later.
+      const isBot = this.#company.rows.account(id)?.bot;
+      if (isBot && !isPublic(room.row) && content.authorId === 0) this.#giveToBot(content, id);
+      else this.#give(content, room, id);
+    }
   }
 
-  /** Members share a room's history with whomever they let in. An import shares it with nobody new. */
+  #giveToBot(content: Content, botId: number): void {
+    const company = this.#company;
+    const owner = company.holdersOf(botId).filter((id) => company.rows.account(id)?.owner);
+    for (const id of [botId, ...owner]) content.accountIds.add(id);
+  }
+
+  /** Members share a room's history with whomever they let in, and an import with nobody new. */
   #give(content: Content, room: Room, accountId: number): void {
     const company = this.#company;
     const { holder } = company.factsOf(accountId);
     if (isPublic(room.row) || (room.admitted.has(accountId) && !isDirect(room.row))) {
       company.audiences.share(content, accountId);
     } else if (company.rows.account(accountId)?.bot) {
-      const owner = company.holdersOf(accountId).filter((id) => company.rows.account(id)?.owner);
-      for (const id of [accountId, ...owner]) content.accountIds.add(id);
+      this.#giveToBot(content, accountId);
     } else if (holder && [...room.contents].some(({ people }) => people.has(holder))) {
       content.accountIds.add(accountId);
     }

@@ -1,6 +1,9 @@
 // The Slack workspace that the company had before. Its exports differ in what they include.
 import type { Entry } from "@parley/slack/import";
-import type { Company, Person } from "./company.ts";
+import { mailboxOf } from "../../packages/chat/src/features/identity/mail-store.ts";
+import { wasImported } from "../../packages/chat/src/features/shared/import-store.ts";
+import { Breach, type Company, type Person } from "./company.ts";
+import type { Cause } from "./rooms.ts";
 
 export const SLACK_BOT = "jira";
 
@@ -8,6 +11,7 @@ const ROOMS = [
   { list: "channels", id: "C1", names: ["boss", "tom", "lea", "kim", "nina", SLACK_BOT] },
   { list: "groups", id: "G1", names: ["kim", "nina", SLACK_BOT] },
   { list: "groups", id: "G2", names: ["nina", "lea", "rob"] },
+  { list: "groups", id: "G3", names: ["tom", "lea", "nina", SLACK_BOT] },
   { list: "dms", id: "D1", names: ["nina", "rob"] },
   { list: "dms", id: "D2", names: ["kim", SLACK_BOT] },
 ] as const;
@@ -21,8 +25,16 @@ export function entryOf(path: string, bytes: Uint8Array): Entry {
 export class Workspace {
   /** The account that each person's history went to last. */
   readonly accountIds = new Map<Person, number>();
-  /** Those whose account was deactivated or deleted here, when the owner last undid the imports. */
+  /** Those who were deactivated or deleted here, when the owner last undid the imports. */
   readonly leavers = new Set<Person>();
+  /** By its key, the room that each one's history went to last. */
+  readonly roomIds = new Map<string, number>();
+  /** By a room's key, those who were removed from it here, and whom nobody has let in again. */
+  readonly removed = new Map<string, Set<Person>>();
+  /** The address that an import has given to the account that it created for each person. */
+  readonly addresses = new Map<Person, { accountId: number; email: string }>();
+  /** Those addresses that were since removed or changed here. */
+  readonly withdrawn = new Map<Person, string>();
   readonly #company: Company;
   readonly #rooms;
 
@@ -33,14 +45,61 @@ export class Workspace {
       const newMarker = () => company.audiences.newImported(people, list === "channels");
       const members = names.map(slackId);
       const name = list === "dms" ? id : newMarker();
-      const message = {
-        type: "message",
-        user: members[0],
-        ts: "1600000000.000100",
-        text: newMarker(),
+      return {
+        list,
+        people,
+        fields: { id, name, members, creator: members[0] },
+        texts: [newMarker()],
       };
-      return { list, fields: { id, name, members }, message };
     });
+  }
+
+  /** People go on writing there. Whoever has left a room here has left it there too. */
+  writeMore(): void {
+    const { audiences, rows } = this.#company;
+    for (const { list, people, fields, texts } of this.#rooms) {
+      const roomId = this.roomIds.get(`slack room ${fields.id}`) ?? 0;
+      const readers = people.filter(
+        (person) => rows.memberRow(roomId, this.accountIds.get(person) ?? 0)?.role !== 0,
+      );
+      texts.push(audiences.newImported(readers, list === "channels"));
+    }
+  }
+
+  /** Call it when a person or an import has changed who is in a room. Throws a Breach. */
+  noteMember(roomId: number, accountId: number, change: "removed" | "admitted" | "imported"): void {
+    const [key] = [...this.roomIds].find(([, id]) => id === roomId) ?? [];
+    const [person] = [...this.accountIds].find(([, id]) => id === accountId) ?? [];
+    if (key === undefined || person === undefined) return;
+    const removed = this.removed.get(key) ?? new Set();
+    this.removed.set(key, removed);
+    if (change === "removed") removed.add(person);
+    else if (change === "admitted") removed.delete(person);
+    else if (removed.has(person)) throw new Breach("P12: an import undoes a removal from a room");
+  }
+
+  /** Call it after each change. */
+  observeAddresses({ isImport }: Cause): void {
+    const { rows } = this.#company;
+    for (const [person, { accountId, email }] of isImport ? [] : this.addresses) {
+      if (rows.account(accountId)?.deleted !== false || !wasImported(rows, accountId)) continue;
+      if (mailboxOf(rows, accountId).email === email) this.withdrawn.delete(person);
+      else this.withdrawn.set(person, email);
+    }
+  }
+
+  /** An import has just stored this address. Throws a Breach. */
+  noteAddress(person: Person, accountId: number, email: string): void {
+    if (this.withdrawn.get(person) === email)
+      throw new Breach("P12: an import brings back an address that was removed or changed");
+    const isNew = accountId === this.#company.world.log.appliedRevision;
+    if (isNew) this.addresses.set(person, { accountId, email });
+  }
+
+  /** The next chat has never imported this workspace. */
+  forgetImports(): void {
+    for (const facts of [this.roomIds, this.removed, this.addresses, this.withdrawn, this.leavers])
+      facts.clear();
   }
 
   /** Slack's standard export has only public channels. */
@@ -62,7 +121,18 @@ export class Workspace {
           some.map(({ fields }) => fields),
         ),
       ),
-      ...rooms.map(({ fields, message }) => file(`${fields.name}/2020-09-13`, [message])),
+      file("usergroups", [{ id: "S1", handle: "team", users: ["kim", "nina"].map(slackId) }]),
+      ...rooms.map(({ fields, texts }) =>
+        file(
+          `${fields.name}/2020-09-13`,
+          texts.map((text, at) => ({
+            type: "message",
+            user: fields.members[0],
+            ts: `${1_600_000_000 + at}.000100`,
+            text,
+          })),
+        ),
+      ),
     ];
   }
 }

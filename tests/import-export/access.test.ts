@@ -3,7 +3,15 @@ import { createHash } from "node:crypto";
 import { buffer } from "node:stream/consumers";
 import { inviteWaiting, type ParleyClient, waitingPeople } from "@parley/client";
 import { ChatExport } from "@parley/client/export";
-import { AccountRole, messageOf, ProvisionPersonCommand, SINCE_0_5_0 } from "@parley/protocol";
+import {
+  AccountRole,
+  ImportedMember,
+  ImportedMessage,
+  ImportQuery,
+  messageOf,
+  ProvisionPersonCommand,
+  SINCE_0_5_0,
+} from "@parley/protocol";
 import { type RunOptions, SlackImport } from "@parley/slack/import";
 import { unzip } from "unzipit";
 import { describe, expect, test } from "vitest";
@@ -28,6 +36,9 @@ const FULL = {
   "legal/2020-03-02.json": [said(2, "secret", { user: "USUE" })],
   "D1/2020-03-02.json": [said(3, "secret", { user: "USUE" })],
 };
+
+const LEGAL = { key: "slack room G1", visibility: 2 } as const;
+const memberOf = (accountId: number) => messageOf(ImportedMember, { accountId, role: 3 });
 
 /** Ann owns it, and Bob is an admin. */
 async function chat(world?: World) {
@@ -128,6 +139,28 @@ describe("a bot that an admin holds (P12)", () => {
     await expect(read(bobsToken)).rejects.toThrow(/token/);
   });
 
+  test("keeps later history out of a room that he has left", async () => {
+    const { ann, bob, bring, idOf } = await chat();
+    await bring(PRIVATE);
+    const { roomId } = await ann.call("importRoom", LEGAL);
+    await ann.call("importMembers", { roomId, members: [memberOf(bob.id)] });
+    const botId = await idOf("jira");
+    await bob.call("adoptBot", { botId });
+    const later = (at: number) => ({
+      ...PRIVATE,
+      "legal/2020-03-03.json": [said(at, "later", { user: "USUE" })],
+    });
+    expect((await bring(later(4))).done.added).toBe(1);
+    await bob.call("leaveRoom", { roomId });
+    const { done, skipped } = await bring(later(5));
+    expect(done.added).toBe(0);
+    expect(JSON.stringify(skipped)).toMatch(/bob holds the bot jira.*legal/);
+    const messages = [messageOf(ImportedMessage, { roomId, key: "9", authorId: botId, body: "x" })];
+    expect((await ann.call("importMessages", { messages })).problems).toHaveLength(1);
+    await ann.call("adoptBot", { botId });
+    expect((await bring(later(5))).done.added).toBe(1);
+  });
+
   test("is kept out also if he adopts it after the plan was made", async () => {
     const { bob, bring, open, idOf } = await chat();
     await bring(PUBLIC);
@@ -145,6 +178,9 @@ describe("undoing", () => {
       setActive("sue", false).then(() => ann.call("removeAccount", { username: "sue" })),
     "a paused address": ({ setActive }) =>
       setActive("sue", false).then(() => setActive("sue", true)),
+    "a removed address": ({ ann }) => ann.call("setEmail", { username: "sue", email: "" }),
+    "a changed address": ({ ann }) =>
+      ann.call("setEmail", { username: "sue", email: "susan@example.org" }),
     "a role": ({ ann }) =>
       ann.call("setAccountRole", { username: "sue", role: AccountRole.ACCOUNT_ROLE_GUEST }),
     "the directory's id": provisionSue,
@@ -201,6 +237,30 @@ describe("undoing", () => {
       expect([room?.topic, Boolean(room?.announcements)]).toEqual([topic, false]);
     },
   );
+});
+
+test.each([
+  { ban: true, steps: ["undo"] },
+  { ban: false, steps: ["undo"] },
+  { ban: true, steps: ["reassign"] },
+  { ban: true, steps: ["reassign", "undo"] },
+])("no import brings back a removed member or address (P12): %j", async ({ ban, steps }) => {
+  const { ann, cy, bring, idOf, undo } = await chat();
+  await bring({ ...PRIVATE, "groups.json": [{ id: "G1", name: "legal", members: [] }] });
+  const { roomId } = await ann.call("importRoom", LEGAL);
+  await ann.call("importMembers", { roomId, members: [memberOf(ann.id)] });
+  await ann.call("inviteMember", { roomId, username: "sue" });
+  await ann.call("removeMember", { roomId, username: "sue", ban });
+  await ann.call("setEmail", { username: "sue", email: "" });
+  const request = { accountId: await idOf("sue"), receiverId: cy.id };
+  if (steps.includes("reassign")) while (!(await ann.call("reassignImported", request)).done);
+  for (let run = 0; run < 2; run += 1) {
+    if (steps.includes("undo")) await undo();
+    await bring(FULL);
+    const queries = [messageOf(ImportQuery, { key: LEGAL.key })];
+    expect((await ann.call("findImported", { queries })).matches[0]?.members).toEqual(["jira"]);
+    expect(JSON.stringify(await ann.call("listPeople"))).not.toContain(SUE.profile.email);
+  }
 });
 
 describe("reassigning is refused", () => {

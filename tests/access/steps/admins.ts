@@ -16,7 +16,12 @@ function addressFrom(turn: Turn, admin: Person): string {
   return turn.of([admin.home, person.work, person.work]);
 }
 
-function gaveAddress(company: Company, by: AccountRow, accountId: number, email: string): void {
+export function gaveAddress(
+  company: Company,
+  by: AccountRow,
+  accountId: number,
+  email: string,
+): void {
   const [facts, reader] = [company.factsOf(accountId), company.readerOf(email)];
   facts.address = by.id === accountId ? {} : { by: by.id, isByAdmin: !by.owner };
   facts.isAddressedByOwner = by.owner;

@@ -2,16 +2,31 @@
 // honest: she maps nobody to another's account. But she does not check what Parley should.
 import { inviteWaiting, type ParleyClient, waitingPeople } from "@parley/client";
 import { ChatExport } from "@parley/client/export";
-import type { ImportPersonRequest, ImportPersonResponse, OperationName } from "@parley/protocol";
+import type {
+  ImportPersonRequest,
+  ImportPersonResponse,
+  ImportRoomRequest,
+  ImportRoomResponse,
+  OperationName,
+} from "@parley/protocol";
 import { type FileHandling, type PlannedPerson, SlackImport } from "@parley/slack/import";
 import { unzip } from "unzipit";
+import {
+  credentialOf,
+  Kind,
+} from "../../../packages/chat/src/features/identity/credential-store.ts";
 import { mailboxOf } from "../../../packages/chat/src/features/identity/mail-store.ts";
 import { wasImported } from "../../../packages/chat/src/features/shared/import-store.ts";
-import { isInUse } from "../../../packages/chat/src/state/access.ts";
+import { isHeld } from "../../../packages/chat/src/features/shared/retention-store.ts";
+import { isDirect, isInUse, isPublic } from "../../../packages/chat/src/state/access.ts";
+import type { AccountRow } from "../../../packages/chat/src/state/tables.ts";
 import { Breach, type Company, type Person, SCIM_SECRET } from "../company.ts";
 import { signedIn } from "../tries.ts";
 import { entryOf, slackId } from "../workspace.ts";
+import { gaveAddress } from "./admins.ts";
 import { fileWith } from "./any-write.ts";
+import { giveToken } from "./bots.ts";
+import { remove } from "./rooms.ts";
 import type { Step, Turn } from "./turn.ts";
 
 type OnPerson = (request: ImportPersonRequest, accountId: number) => void;
@@ -28,6 +43,10 @@ function clientOf(
     if (reply === undefined) throw company.lastRefusal;
     if (name === "importPerson")
       onPerson?.(request as ImportPersonRequest, (reply as ImportPersonResponse).accountId);
+    if (name === "importRoom") {
+      const { key } = request as ImportRoomRequest;
+      company.workspace.roomIds.set(key, (reply as ImportRoomResponse).roomId);
+    }
     return reply;
   };
   return {
@@ -58,7 +77,12 @@ async function importFromSlack(turn: Turn, company: Company): Promise<void> {
       throw new Breach("P13: an import lets a leaver back in");
     workspace.accountIds.set(person, accountId);
     company.noteImported(person, accountId, email);
+    const { revision } = credentialOf(company.rows, accountId, Kind.email);
+    // The importer would answer a thrown breach with a second try.
+    if (revision === company.world.log.appliedRevision)
+      company.watch(() => workspace.noteAddress(person, accountId, email));
   });
+  if (!turn.oneIn(4)) workspace.writeMore();
   const source = await SlackImport.open(workspace.export({ isFull: turn.oneIn(2) }), client);
   const rowFor = ({ id, account, accountId, email }: PlannedPerson, line: number) => {
     const { holder = personOf(id) } = company.factsOf(accountId);
@@ -86,6 +110,7 @@ async function moveToSecondChat(turn: Turn, company: Company): Promise<void> {
     files.map(async ([path, file]) => entryOf(path, new Uint8Array(await file.arrayBuffer()))),
   );
 
+  company.workspace.forgetImports();
   await company.move(async () => {
     const password = company.newSecret();
     const owner = await company.call("register", { username: account.username, password });
@@ -121,6 +146,7 @@ export const IMPORT_STEPS = {
   importRoom: importFromSlack,
   importMembers: importFromSlack,
   importMessages: importFromSlack,
+  importUserGroup: importFromSlack,
   "invite all who wait": inviteAll,
   "move the team to a second chat": moveToSecondChat,
   async undoImports(turn, company) {
@@ -134,6 +160,7 @@ export const IMPORT_STEPS = {
       if (reply === undefined) return;
       isDone = reply.done;
     }
+    company.workspace.roomIds.clear();
     leavers.clear();
     for (const [person] of gone) leavers.add(person);
   },
@@ -160,10 +187,44 @@ export const IMPORT_STEPS = {
       isDone = reply.done;
     }
   },
-  "put a room on legal hold, or lift that": (turn, company) =>
-    company.call(
-      "setRetention",
-      { roomId: turn.room().id, hold: turn.oneIn(2) },
-      turn.owner().token,
-    ),
+  "somebody leaves an imported room, or is removed"(turn, company) {
+    const { rows } = company;
+    const { id: roomId } = turn.room((room) => wasImported(rows, room.id) && !isDirect(room));
+    const isIn = ({ id }: AccountRow) => Boolean(rows.memberRow(roomId, id)?.role);
+    const session = turn.session(isIn);
+    if (turn.oneIn(2)) return company.call("leaveRoom", { roomId }, session.token);
+    return remove(company, session, { roomId, ban: turn.oneIn(2) }, turn.account(isIn));
+  },
+  async "an admin connects a bot to an imported room"(turn, company) {
+    const { rows } = company;
+    const admin = turn.admin();
+    const { id: roomId } = turn.room(
+      (room) =>
+        wasImported(rows, room.id) &&
+        !isDirect(room) &&
+        !isPublic(room) &&
+        Boolean(rows.memberRow(room.id, admin.account.id)?.role),
+    );
+    const username = `bot${company.accounts.length}`;
+    const { account } = (await company.call("createBot", { name: username }, admin.token)) ?? {};
+    if (account === undefined) return;
+    await giveToken(turn, admin, account.id);
+    await company.call("inviteMember", { roomId, username }, admin.token);
+    if (turn.oneIn(2)) await company.call("leaveRoom", { roomId }, admin.token);
+  },
+  async "correct or remove an imported address"(turn, company) {
+    const { account: owner, token } = turn.owner();
+    const { id, username } = turn.account(
+      (one) => wasImported(company.rows, one.id) && !one.bot && !isInUse(one),
+    );
+    const email = turn.of(["", company.factsOf(id).holder?.home ?? ""]);
+    if (await company.call("setEmail", { username, email }, token))
+      gaveAddress(company, owner, id, email);
+  },
+  "put a room on legal hold, or lift that"(turn, company) {
+    const isOnHold = (id: number) => isHeld(company.rows, id);
+    // A hold that lasts would keep the rest of the story from undoing anything.
+    const roomId = [...company.workspace.roomIds.values()].find(isOnHold) ?? turn.room().id;
+    return company.call("setRetention", { roomId, hold: !isOnHold(roomId) }, turn.owner().token);
+  },
 } satisfies Record<string, Step>;

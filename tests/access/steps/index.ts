@@ -64,6 +64,8 @@ export const WEIGHTS: Partial<Record<StepName, number>> = {
   showView: 4,
   useApp: 4,
   reassignImported: 4,
+  "an admin connects a bot to an imported room": 4,
+  "somebody leaves an imported room, or is removed": 5,
   "move the team to a second chat": 1,
   deleteBot: 0.5,
   revokeBotToken: 0.5,
@@ -107,6 +109,17 @@ export const THEMES = {
     "createAccount",
     "usePasswordLink",
   ],
-  "imported bots": [...namesIn(IMPORT_STEPS), "adoptBot", "createBotToken", "updateBot"],
+  "imported bots": [
+    "importRoom",
+    "importMessages",
+    "undoImports",
+    "correct or remove an imported address",
+    "an admin connects a bot to an imported room",
+    "somebody leaves an imported room, or is removed",
+    "adoptBot",
+    "createBotToken",
+    "updateBot",
+    "inviteMember",
+  ],
 } satisfies Record<string, StepName[]>;
 export type Theme = keyof typeof THEMES;

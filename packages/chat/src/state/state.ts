@@ -314,6 +314,11 @@ export class ChatState implements Rows {
     for (const rows of this.#members.values()) yield* rows.values();
   }
 
+  /** Including former members. Their order differs between nodes. */
+  memberRowsIn(roomId: number): MemberRow[] {
+    return [...this.#members.of(roomId).values()];
+  }
+
   /** Including former memberships. It looks at every room. */
   memberRowsOf(accountId: number): MemberRow[] {
     return [...this.#members.values()].flatMap((rows) => rows.get(accountId) ?? []);

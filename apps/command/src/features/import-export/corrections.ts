@@ -41,6 +41,7 @@ export async function undo(
     ...(counts.userGroups ? [`User groups to remove: ${counts.userGroups}.`] : []),
     `To keep: messages written here ${counts.keptMessages}, rooms ${counts.keptRooms}, accounts ${counts.keptAccounts}.`,
     "Accounts stay if they were used, deactivated or given a role here, or if the directory knows them.",
+    "Changed addresses, bans and removals from rooms still apply after the next import.",
     "Reactions to the imported messages go with them.",
   ];
   if (counts.heldRooms > 0)

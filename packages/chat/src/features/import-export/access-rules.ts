@@ -2,11 +2,13 @@
 // is trusted, but can't know all that has happened to each account.
 
 import type { ImportPersonCommand } from "@parley/protocol";
+import { invalid } from "../../checks.ts";
 import { importsIgnoreAccess } from "../../releases/0.4.0.ts";
 import { scalar } from "../../sql/database.ts";
-import { isInUse } from "../../state/access.ts";
+import { int, Table, text } from "../../sql/table.ts";
+import { historyFloor, isInUse, isPublic } from "../../state/access.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
-import type { AccountRow } from "../../state/tables.ts";
+import type { AccountRow, RoomRow } from "../../state/tables.ts";
 import {
   credentialOf,
   isCredentialValid,
@@ -24,6 +26,14 @@ import {
   usableEmail,
 } from "../identity/index.ts";
 import { KEYS_OF } from "../shared/import-store.ts";
+import { texts } from "./texts.ts";
+
+/** The people of exports whose address was changed here, and who have lost their account's key. */
+export const CHANGED_ADDRESSES = new Table("imported_changed_addresses", {
+  tag: 137,
+  keyLength: 1,
+  columns: { personKey: text, formerAccountId: int },
+});
 
 export const HELD_IMPORTED_ROOMS = scalar(
   `SELECT room_id FROM retention WHERE room_id > 0 AND hold = 1
@@ -36,6 +46,37 @@ export function otherHolderOf(rows: Rows, accountId: number): AccountRow | undef
   return readersOf(rows, accountId)
     .map((id) => rows.account(id))
     .find((holder) => holder !== undefined && !holder.deleted && !holder.owner);
+}
+
+/** Throws if somebody other than the owner reads more of the room through a bot than in person. */
+export function checkBotHolders({ state }: ApplyContext, room: RoomRow): void {
+  if (importsIgnoreAccess(state) || isPublic(room) || room.memberCount === 0) return;
+  const bots = state.membersOf(room.id).filter(({ accountId }) => state.account(accountId)?.bot);
+  for (const bot of bots.sort((x, y) => x.accountId - y.accountId)) {
+    for (const id of readersOf(state, bot.accountId)) {
+      const holder = state.liveAccount(id);
+      const member = state.member(room.id, id);
+      if (holder === undefined || holder.owner) continue;
+      if (member && historyFloor(room, member) <= historyFloor(room, bot)) continue;
+      const name = state.account(bot.accountId)?.username ?? "";
+      throw invalid(texts.importHeldBot({ name, holder: holder.username }));
+    }
+  }
+}
+
+/** Whether its address was set or removed after an import created it. */
+function hasChangedAddress(rows: Rows, { id }: AccountRow): boolean {
+  // An account's id is the revision that made it.
+  return (
+    originOf(rows, id).source === Source.import && credentialOf(rows, id, Kind.email).revision > id
+  );
+}
+
+/** Call it before the account loses its keys. No import then gives this person an address. */
+export function keepAddressChange({ state, db }: ApplyContext, account: AccountRow): void {
+  if (importsIgnoreAccess(state) || !hasChangedAddress(state, account)) return;
+  for (const { sourceKey } of db.all(KEYS_OF, account.id))
+    db.put(CHANGED_ADDRESSES, { personKey: sourceKey, formerAccountId: account.id });
 }
 
 /** The directory knows it by an id, which must go on leading to this account. */
@@ -64,7 +105,8 @@ export function hasAccessDecision(rows: Rows, account: AccountRow): boolean {
   // These accounts stay anyway. They lose their keys, so that the owner can correct a wrong match.
   if (source !== Source.import || isInUse(account)) return false;
   const isAddressPaused = !account.deactivated && !isCredentialValid(rows, account.id, Kind.email);
-  return hasDirectoryId(rows, account) || roleSource !== Source.import || isAddressPaused;
+  if (isAddressPaused || hasChangedAddress(rows, account)) return true;
+  return hasDirectoryId(rows, account) || roleSource !== Source.import;
 }
 
 /** Imported history pauses an admin's invitation. That must last, since some history may stay. */
@@ -96,13 +138,14 @@ export function workingInvitations(rows: Rows, account: AccountRow): string[] {
 export function takesImportedAddress(
   rows: Rows,
   account: AccountRow,
-  { email, accountId, standing }: ImportPersonCommand,
+  { key, email, accountId, standing }: ImportPersonCommand,
 ): boolean {
   const holderId = rows.db.get(MAILBOX_AT, email)?.accountId ?? account.id;
   if (email === "" || account.bot || holderId !== account.id) return false;
   const isMapped = accountId !== 0;
   const lacksAddress = !isMapped && mailboxOf(rows, account.id).email === "";
   if (importsIgnoreAccess(rows.meta)) return lacksAddress;
+  if (rows.db.get(CHANGED_ADDRESSES.byKey, key)) return false;
   const { proof } = credentialOf(rows, account.id, Kind.email);
   // The import pauses an admin's address, so it brings its own. A leaver's may have changed hands.
   if (proof === Proof.admin) return !standing?.deactivated;

@@ -66,6 +66,7 @@ import {
   saveKey,
   wasImported,
 } from "../shared/import-store.ts";
+import { checkBotHolders } from "./access-rules.ts";
 import { mentionsOf, previewsOf, withFiles, withReactions } from "./imported-extras.ts";
 
 const {
@@ -180,6 +181,7 @@ const importMessage = logged("importMessage", ImportOutcome, {
     const message = command.message as ImportedMessage;
     const imported = importedMessagesOf(context.state);
     const room = imported.room(message.roomId);
+    checkBotHolders(context, room);
     if (command.afterKey !== "" && !imported.has(room, command.afterKey))
       throw new ParleyError("PREDECESSOR_MISSING", "The message before this one has not arrived.");
     ensure(context.state.account(message.authorId) !== undefined, NO_AUTHOR);

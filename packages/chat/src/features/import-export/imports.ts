@@ -101,9 +101,16 @@ import {
   saveKey,
   wasImported,
 } from "../shared/import-store.ts";
-import { otherHolderOf, takesImportedAddress, workingInvitations } from "./access-rules.ts";
+import {
+  CHANGED_ADDRESSES,
+  checkBotHolders,
+  otherHolderOf,
+  takesImportedAddress,
+  workingInvitations,
+} from "./access-rules.ts";
 import { followAsRead, followCount } from "./imported-follows.ts";
 import { mergeSettings } from "./merged-rooms.ts";
+import { IMPORTED_REMOVALS, restoreRemovals } from "./removals.ts";
 import { texts } from "./texts.ts";
 
 const KEY: Line = { what: "The key", bytesMax: 128 };
@@ -224,7 +231,9 @@ const importRoom = write("importRoom", {
     if (!room) throw new ParleyError("ROOM_NOT_FOUND", "The room was deleted after an import.");
     ensure(isPublic(command) || !isPublic(room), "The room is private there, but public here.");
     ensure(!isPublic(command) || isPublic(room), "The room is public there, but private here.");
+    checkBotHolders(context, room);
     saveKey(context, command.key, room.id);
+    restoreRemovals(context, command.key, room.id);
     return { roomId: room.id };
   },
 });
@@ -396,6 +405,8 @@ export const IMPORTS_FEATURE: Feature = {
   operations: [importPerson, importRoom, importMembers, importFollowers, importUserGroup],
   tables: [
     keptAfterAccount(IMPORTED, "Otherwise the next import would create the account again."),
+    keptAfterAccount(IMPORTED_REMOVALS, "Otherwise the next import would lift a ban."),
+    keptAfterAccount(CHANGED_ADDRESSES, "Otherwise the next import would restore the address."),
     impersonal(IMPORTED_SPANS),
     impersonal(DATE_BREAKS),
   ],

@@ -45,6 +45,7 @@ import { KEYS_OF, saveKey } from "../shared/import-store.ts";
 import {
   HELD_IMPORTED_ROOMS,
   hasDirectoryId,
+  keepAddressChange,
   passOnAddressPause,
   wasDeactivatedHere,
 } from "./access-rules.ts";
@@ -52,6 +53,7 @@ import { followAsRead, followCount } from "./imported-follows.ts";
 import { FOLLOWED } from "./imported-messages.ts";
 import { hasPlace } from "./imports.ts";
 import { REASSIGNMENTS, type Reassignment, reassignMessages } from "./reassign-messages.ts";
+import { keepRemovals } from "./removals.ts";
 import { texts } from "./texts.ts";
 
 const IDS_AFTER = scalar("SELECT id FROM imported WHERE id > ? ORDER BY id");
@@ -145,6 +147,8 @@ function begin(context: ApplyContext, from: AccountRow, to: AccountRow, job?: Re
   ensure(isFree, `The history of ${to.username} is being given to another account.`);
   const keys = db.all(KEYS_OF, from.id);
   ensure(keys.length > 0 || job !== undefined, `No import has given history to ${from.username}.`);
+  keepAddressChange(context, from);
+  keepRemovals(context, state.memberRowsOf(from.id));
   for (const { sourceKey } of keys) saveKey(context, sourceKey, to.id);
   db.put(REASSIGNMENTS, { ...REASSIGNMENTS.blank, accountId: from.id, receiverId: to.id });
   passOnAddressPause(context, from, to);

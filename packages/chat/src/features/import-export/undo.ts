@@ -20,9 +20,15 @@ import { eraseMessages } from "../messages/index.ts";
 import { dissolveRoom } from "../rooms/index.ts";
 import { IMPORTED, importedMessagesOf, KEYS_OF, type KeyRow } from "../shared/import-store.ts";
 import { USER_GROUPS, type UserGroupRow } from "../shared/user-group-store.ts";
-import { HELD_IMPORTED_ROOMS, hasAccessDecision, keepInvitationPaused } from "./access-rules.ts";
+import {
+  HELD_IMPORTED_ROOMS,
+  hasAccessDecision,
+  keepAddressChange,
+  keepInvitationPaused,
+} from "./access-rules.ts";
 import { BY_OWNER } from "./imports.ts";
 import { restoreSettings } from "./merged-rooms.ts";
+import { keepRemovals } from "./removals.ts";
 
 /** For one step (P11). */
 const ROWS_MAX = 200;
@@ -153,6 +159,8 @@ function undoAccount(context: ApplyContext, account: AccountRow): void {
     for (const key of keys) db.update(IMPORTED, key, { undone: true });
     return;
   }
+  keepAddressChange(context, account);
+  keepRemovals(context, state.memberRowsOf(account.id));
   if (account.deleted || accountStays(state, account, state.signInsOf(account.id).length > 0))
     keepInvitationPaused(context, account);
   else eraseAccount(context, account);
@@ -172,6 +180,7 @@ function latestOtherKeys({ state, db }: ApplyContext): KeyRow[] {
 function undoRoom(context: ApplyContext, room: RoomRow, owner: AccountRow): boolean {
   const { state, db } = context;
   importedMessagesOf(state).forget(room.id);
+  keepRemovals(context, state.memberRowsIn(room.id));
   if (room.deleted) return true;
   if (!roomStays(state, room)) {
     dissolveRoom(context, room, owner.id);

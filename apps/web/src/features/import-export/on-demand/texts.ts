@@ -105,7 +105,7 @@ export const { english, t } = catalogue({
   "move.undoRooms": "The rooms include {rooms}. A room goes even if it was here before the import.",
   "move.undoGroups": "User groups to remove: {count}.",
   "move.undoAccounts":
-    "Accounts stay if they were used, deactivated or given a role here, or if the directory knows them.",
+    "Accounts stay if they were used, deactivated or given a role here, or if the directory knows them. Changed addresses, bans and removals from rooms still apply after the next import.",
   "move.undoSlow": "A long history takes several minutes. Keep this tab open.",
   "move.undoStays":
     "It keeps {messages, plural, one {# message} other {# messages}} written here, {rooms, plural, one {# room} other {# rooms}} and {accounts, plural, one {# account} other {# accounts}}.",

@@ -1,0 +1,49 @@
+// Bans and removals from imported rooms outlive undoing and reassigning (P12). Those delete rooms
+// and accounts, so each removal is kept by the export's keys until an import brings the room again.
+
+import { RoomRemovalReason } from "@parley/protocol";
+import { importsIgnoreAccess } from "../../releases/0.4.0.ts";
+import { bool, Table, text } from "../../sql/table.ts";
+import type { ApplyContext } from "../../state/context.ts";
+import type { MemberRow } from "../../state/tables.ts";
+import { memberOrBlank } from "../rooms/index.ts";
+import { importedAs, KEYS_OF } from "../shared/import-store.ts";
+
+const { ROOM_REMOVAL_REASON_KICKED: KICKED, ROOM_REMOVAL_REASON_BANNED: BANNED } =
+  RoomRemovalReason;
+
+export const IMPORTED_REMOVALS = new Table("imported_removals", {
+  tag: 136,
+  keyLength: 2,
+  columns: { roomKey: text, personKey: text, banned: bool },
+});
+const REMOVALS_FROM = IMPORTED_REMOVALS.where("room_key = ? ORDER BY person_key");
+
+function wasRemoved({ role, banned, removalReason }: MemberRow): boolean {
+  return role === 0 && (banned || removalReason === KICKED || removalReason === BANNED);
+}
+
+/** Call it before the room or the account loses its keys. */
+export function keepRemovals({ state, db }: ApplyContext, members: readonly MemberRow[]): void {
+  if (importsIgnoreAccess(state)) return;
+  const removed = members.filter(wasRemoved);
+  removed.sort((x, y) => x.roomId - y.roomId || x.accountId - y.accountId);
+  for (const { roomId, accountId, banned } of removed)
+    for (const { sourceKey: roomKey } of db.all(KEYS_OF, roomId))
+      for (const { sourceKey: personKey } of db.all(KEYS_OF, accountId))
+        db.put(IMPORTED_REMOVALS, { roomKey, personKey, banned });
+}
+
+/** Makes them former members, whom no import adds. Whoever is in the room by now stays. */
+export function restoreRemovals(context: ApplyContext, roomKey: string, roomId: number): void {
+  const { state, db } = context;
+  for (const removal of db.all(REMOVALS_FROM, roomKey)) {
+    const account = state.liveAccount(importedAs(state, removal.personKey));
+    if (account === undefined) continue;
+    db.delete(IMPORTED_REMOVALS, [removal]);
+    if (state.member(roomId, account.id)) continue;
+    const member = memberOrBlank(context, roomId, account.id);
+    const banned = removal.banned || member.banned;
+    state.saveMember(member, { banned, removalReason: banned ? BANNED : KICKED });
+  }
+}
