@@ -1,4 +1,4 @@
-// Who may see each piece of content. Every text that a story writes has a marker in it, and whatever
+// Who may see each piece of content. Every text that a story writes has a marker, and whatever
 // anybody obtains is searched for markers. An audience grows only when somebody in it shares.
 import { BotScope, type OperationName } from "@parley/protocol";
 import { administers } from "../../packages/chat/src/checks.ts";
@@ -65,7 +65,7 @@ export class Audiences {
     return marker;
   }
 
-  /** A request's new markers are their author's alone, unless its sample says who else gets them. */
+  /** A request's new markers are their author's alone, unless its sample names others. */
   noteRequest(name: OperationName, request: object, authorId: number): void {
     const { sharedWith } = SAMPLES[name] as { sharedWith?: SharedWith };
     const { roomId = 0, accountId = 0, botId = 0 } = request as Record<string, number>;
@@ -113,7 +113,7 @@ export class Audiences {
     }
   }
 
-  /** Throws a Breach unless the reader may see all that the text holds. `way` is how they got it. */
+  /** Throws a Breach unless the reader may see all of the text. `way` is how they got it. */
   check(reader: Reader, text: string, way: string): void {
     for (const content of this.foundIn(text)) {
       const problem = this.#objection(reader, content);

@@ -201,7 +201,7 @@ export class Company {
     this.rooms.observe({ ...NO_CAUSE, isImport: true });
   }
 
-  /** Keeps a breach that shows within the node's own work, where throwing would not end the story. */
+  /** Keeps a breach from within the node's own work, where throwing would not end the story. */
   report(breach: Breach | undefined): void {
     this.#breach ??= breach;
   }

@@ -81,7 +81,7 @@ export class Deliveries implements Outside {
       this.#company.report(new Breach("P12: a job calls a URL that nobody gave", { cause: url }));
   }
 
-  /** An app may get what the consent page says: its scopes, its mentions, and what people hand it. */
+  /** An app may get what the consent page says: its scopes, mentions, and what people hand it. */
   toApp(secret: Secret, text: string): void {
     const { manifest } =
       CACHED_BOTS.in(this.#company.world.log.accessCache).get(secret.accountId) ?? {};

@@ -17,5 +17,6 @@ export * from "./renewed.ts";
 export * from "./role-name.ts";
 export * from "./room-copy.ts";
 export * from "./server-text.ts";
+export { escapeFormulas } from "./text/csv.ts";
 export * from "./unseen.ts";
 export * from "./wire.ts";

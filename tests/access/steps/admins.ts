@@ -164,7 +164,12 @@ export const ACCOUNT_STEPS = {
   },
 } satisfies Record<string, Step>;
 
-async function setActive(company: Company, token: string, account: AccountRow, active: boolean) {
+export async function setActive(
+  company: Company,
+  token: string,
+  account: AccountRow,
+  active: boolean,
+) {
   if (!(await company.call("setAccountActive", { username: account.username, active }, token)))
     return;
   const facts = company.factsOf(account.id);

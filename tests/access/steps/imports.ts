@@ -23,7 +23,7 @@ import type { AccountRow } from "../../../packages/chat/src/state/tables.ts";
 import { Breach, type Company, type Person, SCIM_SECRET } from "../company.ts";
 import { signedIn } from "../tries.ts";
 import { entryOf, slackId } from "../workspace.ts";
-import { gaveAddress } from "./admins.ts";
+import { gaveAddress, setActive } from "./admins.ts";
 import { fileWith } from "./any-write.ts";
 import { giveToken } from "./bots.ts";
 import { remove } from "./rooms.ts";
@@ -73,7 +73,9 @@ async function importFromSlack(turn: Turn, company: Company): Promise<void> {
     if (person === undefined) return;
     const wasKeptOut =
       workspace.leavers.has(person) && company.isGone(workspace.accountIds.get(person));
-    if (wasKeptOut && !company.isGone(accountId))
+    // Somebody who has another, active account has not left.
+    const isNew = accountId === company.world.log.appliedRevision;
+    if (wasKeptOut && isNew && !company.isGone(accountId))
       throw new Breach("P13: an import lets a leaver back in");
     workspace.accountIds.set(person, accountId);
     company.noteImported(person, accountId, email);
@@ -102,6 +104,12 @@ async function importFromSlack(turn: Turn, company: Company): Promise<void> {
 
 async function moveToSecondChat(turn: Turn, company: Company): Promise<void> {
   const { person, account, token } = turn.owner();
+  // As the manual says, she first deactivates the leavers whom only the provider kept out.
+  for (const one of company.accounts) {
+    const { holder } = company.factsOf(one.id);
+    const reader = company.readerOf(mailboxOf(company.rows, one.id).email);
+    if (one.linked && reader && reader !== holder) await setActive(company, token, one, false);
+  }
   const chunks: Uint8Array[] = [];
   const exporting = new ChatExport(clientOf(company, token), { everything: true, emojiNames: {} });
   for await (const chunk of exporting.bytes()) chunks.push(chunk);

@@ -163,6 +163,7 @@ async function tell(
   name: string,
   caller: Caller,
 ): Promise<void> {
+  if (node.accessCache.account(receiverId)?.deactivated) return;
   try {
     const opened = await node.write("openDirect", { accountId: receiverId, requestId: "" }, caller);
     const message = messageOf(SendRequest, {
@@ -173,7 +174,7 @@ async function tell(
     await node.write("send", message, caller);
   } catch (cause) {
     const { reason } = ParleyError.from(cause);
-    if (!["BLOCKED", "ACCOUNT_DEACTIVATED", "ID_REUSED"].includes(reason)) throw cause;
+    if (!["BLOCKED", "ID_REUSED"].includes(reason)) throw cause;
   }
 }
 

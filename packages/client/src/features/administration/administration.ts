@@ -1,7 +1,12 @@
 // What the console and the commands of admins share.
 
-import { type Account, type AuditEntry, ParleyError, type RequestOf } from "@parley/protocol";
-import { escapeFormulas } from "@parley/protocol/text";
+import {
+  type Account,
+  type AuditEntry,
+  escapeFormulas,
+  ParleyError,
+  type RequestOf,
+} from "@parley/protocol";
 import type { ParleyClient } from "../../client.ts";
 import { isoDate } from "../../platform.ts";
 
