@@ -15,6 +15,7 @@ import {
   type Person,
   type Secret,
   type SecretKind,
+  textOf,
 } from "./company.ts";
 
 export interface Session {
@@ -108,8 +109,10 @@ export const TOKEN_KINDS: Partial<Record<SecretKind, BotTokenKind>> = {
 
 export function works({ world }: Company, { kind, accountId, value }: Secret): boolean {
   const [{ authentication }, { accessCache }] = [world.service, world.log];
-  if (kind === "request URL")
-    return CACHED_BOTS.in(accessCache).get(accountId)?.requestUrl === value;
+  if (kind === "request URL") {
+    const bot = CACHED_BOTS.in(accessCache).get(accountId);
+    return Boolean(bot?.requestUrl) && textOf([bot?.requestUrl, bot?.otherUrls]).includes(value);
+  }
   return authentication.lookUp(value, TOKEN_KINDS[kind]) !== undefined;
 }
 

@@ -106,11 +106,17 @@ export const BOT_STEPS = {
     if (turn.of([true, false])) await remove(company, host, { roomId, ban: true }, maker.account);
   },
   updateBot: (turn) => giveUrl(turn, turn.admin(), turn.bot().id),
-  "save a bot's request URL as it is"(turn, company) {
+  async "save a bot's request URL again"(turn, company) {
     const botId = turn.secret(({ kind }) => kind === "request URL").accountId;
+    const admin = turn.admin();
     const requestUrl = company.rows.db.get(BOTS.byKey, botId)?.requestUrl;
-    const request = { botId, requestUrl, signingSecret: company.newSecret() };
-    return company.call("updateBot", request, turn.admin().token);
+    const signingSecret = company.newSecret();
+    // A manifest can add further URLs.
+    const url = `https://${admin.person.name}.test/${signingSecret}`;
+    const otherUrls = turn.oneIn(2) ? { urls: [{ use: "interactions", url }] } : undefined;
+    const request = { botId, requestUrl, signingSecret, otherUrls };
+    if ((await company.call("updateBot", request, admin.token)) && otherUrls)
+      keepSecret(company, admin, { kind: "request URL", accountId: botId, value: url });
   },
   async createWebhook(turn, company) {
     const [{ roomId, person, account, token }, value] = [turn.inRoom(), company.newSecret()];

@@ -76,7 +76,7 @@ async function importFromSlack(turn: Turn, company: Company): Promise<void> {
     // Somebody who has another, active account has not left.
     const isNew = accountId === company.world.log.appliedRevision;
     if (wasKeptOut && isNew && !company.isGone(accountId))
-      throw new Breach("P13: an import lets a leaver back in");
+      company.report(new Breach("P13: an import lets a leaver back in"));
     workspace.accountIds.set(person, accountId);
     company.noteImported(person, accountId, email);
     const { revision } = credentialOf(company.rows, accountId, Kind.email);

@@ -93,7 +93,7 @@ export const THEMES = {
     "createBotToken",
     "updateBot",
     "revokeBotToken",
-    "save a bot's request URL as it is",
+    "save a bot's request URL again",
   ],
   "apps in use": [
     "set up an app in a room",
@@ -101,6 +101,12 @@ export const THEMES = {
     "useApp",
     "an admin leaves, or comes back",
     "adoptBot",
+  ],
+  "request URLs": [
+    "set up an app in a room",
+    "updateBot",
+    "save a bot's request URL again",
+    "an admin leaves, or comes back",
   ],
   "imported people": [
     ...namesIn(IMPORT_STEPS),

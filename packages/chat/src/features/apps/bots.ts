@@ -13,6 +13,7 @@ import {
   LIMITS,
   RoomRemovalReason,
   RoomRole,
+  type UpdateBotCommand,
 } from "@parley/protocol";
 import { looseName } from "@parley/protocol/text";
 import {
@@ -248,12 +249,10 @@ const updateBot = write("updateBot", {
       // So clients load the list of apps again.
       context.publishAccount(account);
     }
-    if (requestUrl) {
-      const issuer = manifest ? appHolderOf(context.state, bot, actor) : actor;
-      issueRequestUrl(context, account, issuer, requestUrl === bot.requestUrl);
-    }
+    if (requestUrl) issueRequestUrl(context, actor, { account, bot }, command);
     const otherUrls = command.otherUrls?.urls.length ? encode(AppUrls, command.otherUrls) : null;
-    const endsUrl = bot.requestUrl !== "" && (requestUrl ?? bot.requestUrl) !== bot.requestUrl;
+    const urls = listUrls(requestUrl, command.otherUrls);
+    const endsUrl = requestUrl !== undefined && storedUrls(bot).some((url) => !urls.includes(url));
     saveBot(context, {
       ...(endsUrl && !keepsResponseUrls(context.state) ? resealed(bot) : bot),
       ...(commands && { commands: BotCommands.encode(commands).finish() }),
@@ -268,21 +267,33 @@ const updateBot = write("updateBot", {
   },
 });
 
-/** A URL that is saved again leads where it did, so it keeps its issuer (P13). */
+/** All of a bot's URLs are one credential, which must stop with whoever they lead to (P13). */
 function issueRequestUrl(
   context: ApplyContext,
-  account: AccountRow,
-  issuer: AccountRow,
-  isUnchanged: boolean,
+  actor: AccountRow,
+  { account, bot }: { account: AccountRow; bot: BotRow },
+  { requestUrl, otherUrls, manifest }: UpdateBotCommand,
 ): void {
   const { state } = context;
   const before = credentialOf(state, account.id, Kind.requestUrl);
-  if (isUnchanged && before.issuerId !== 0 && !attributesAppsToCaller(state)) {
-    if (before.paused && !account.deactivated) throw denied(texts.botLeaversUrl);
-    return;
-  }
+  const isTracked = before.issuerId !== 0 && !attributesAppsToCaller(state);
+  const earlier = isTracked ? storedUrls(bot) : [];
+  const urls = listUrls(requestUrl, otherUrls);
+  const keptCount = urls.filter((url) => earlier.includes(url)).length;
+  if (keptCount > 0 && before.paused && !account.deactivated) throw denied(texts.botLeaversUrl);
+  // URLs that are only saved again keep their issuer.
+  if (keptCount === urls.length) return;
+  const issuer = manifest || keptCount > 0 ? appHolderOf(state, bot, actor) : actor;
   const url = { accountId: account.id, kind: Kind.requestUrl, paused: account.deactivated };
   issue(context, { ...url, ...provenanceFrom(issuer) });
+}
+
+function storedUrls({ requestUrl, otherUrls }: BotRow): string[] {
+  return requestUrl === "" ? [] : listUrls(requestUrl, otherUrls && AppUrls.decode(otherUrls));
+}
+
+function listUrls(requestUrl = "", others?: AppUrls | null): string[] {
+  return [requestUrl, ...(others?.urls ?? []).map(({ url }) => url)];
 }
 
 /** An app from before 0.5.0 may keep the events that it already gets without their scope. */
