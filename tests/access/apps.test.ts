@@ -93,6 +93,23 @@ test("P13: a leaver's request URL gets no message that follows the deactivation"
   expect(await reachesUrl("afterwards")).toBe(false);
 });
 
+test("P13: nobody takes over somebody else's request URL by adding another", async () => {
+  const { it, lea, boss, roomId } = await company();
+  const botId = await botOf(it, lea.token, roomId);
+  const request = { botId, requestUrl: "https://first.test/", signingSecret: secret };
+  const otherUrls = { urls: [{ use: "interactions", url: "https://second.test/" }] };
+  await boss.call("updateBot", request);
+  await lea.call("updateBot", { ...request, otherUrls });
+  expect(it.lastRefusal?.message).toContain("Somebody else has set");
+
+  await lea.call("updateBot", { botId, requestUrl: "" });
+  expect(await lea.call("updateBot", request)).toBeDefined();
+  for (const username of ["lea", "robot"])
+    await boss.call("setAccountActive", { username, active: false });
+  await boss.call("updateBot", { ...request, otherUrls });
+  expect(it.lastRefusal?.message).toContain("Somebody else has set");
+});
+
 test("P12: a bot deletes only its own messages, also in a room that it has made", async () => {
   const { it, lea } = await company();
   const botId = (await lea.call("createBot", { name: "robot" }))?.account?.id ?? 0;

@@ -26,6 +26,8 @@ export interface Content {
   /** All people of this rank may see it too. */
   rank?: "admins" | "members" | "everybody";
   isMessage?: boolean;
+  /** Of a reaction, this differs from `authorId`. */
+  messageAuthorId?: number;
   /** Whoever is let into its room gets it. */
   isForNewcomers?: boolean;
 }
@@ -140,7 +142,8 @@ export class Audiences {
     if (!content.people.has(person) && !this.#reaches(issuerId, content)) {
       return "an outsider who holds a bot gets";
     }
-    const needsScope = content.isMessage && content.authorId !== accountId;
+    const needsScope =
+      content.isMessage && content.authorId !== accountId && content.messageAuthorId !== accountId;
     if (needsScope && !scopes.includes(BotScope.BOT_SCOPE_READ))
       return "a bot without the scope gets";
     return undefined;

@@ -17,6 +17,7 @@ const OWNER = RoomRole.ROOM_ROLE_OWNER;
 const LEFT = RoomRemovalReason.ROOM_REMOVAL_REASON_LEFT;
 const ALL_ROOMS = ROOMS.where("id > 0 ORDER BY id");
 const IN_ROOM = MEMBERS.where("room_id = ? AND role > 0");
+const BANNED = MEMBERS.where("room_id = ? AND banned");
 const CHANGED = MESSAGES.where("id > ?1 OR changed_revision > ?1 ORDER BY id");
 
 /** Who has caused a change. */
@@ -33,6 +34,7 @@ interface Room {
   row: RoomRow;
   /** By account, the role. */
   roles: ReadonlyMap<number, number>;
+  bannedIds: readonly number[];
   /** The members whom a person has let in, and not an import. */
   readonly admitted: Set<number>;
   readonly contents: Set<Content>;
@@ -65,7 +67,13 @@ export class Rooms {
   #observeRoom(row: RoomRow, cause: Cause): void {
     const { rows, audiences, workspace } = this.#company;
     const known = this.#rooms.get(row.id);
-    const room: Room = known ?? { row, roles: new Map(), admitted: new Set(), contents: new Set() };
+    const room: Room = known ?? {
+      row,
+      roles: new Map(),
+      bannedIds: [],
+      admitted: new Set(),
+      contents: new Set(),
+    };
     const before = { ...room };
     this.#rooms.set(row.id, room);
     room.row = row;
@@ -75,6 +83,8 @@ export class Rooms {
       if (!room.roles.has(id) && rows.memberRow(row.id, id)?.removalReason !== LEFT)
         workspace.noteMember(row.id, id, "removed");
     }
+
+    this.#observeBans(room, cause);
 
     const mayLetIn =
       !known ||
@@ -111,6 +121,22 @@ export class Rooms {
     }
   }
 
+  /** If an import's step deletes a banned account, another of that person's must take its place. */
+  #observeBans(room: Room, cause: Cause): void {
+    const company = this.#company;
+    const { rows } = company;
+    const isDeleted = (id: number) => rows.account(id)?.deleted;
+    const lost = cause.isImport && !room.row.deleted ? room.bannedIds.filter(isDeleted) : [];
+    room.bannedIds = rows.db
+      .all(BANNED, room.row.id)
+      .map(({ accountId }) => accountId)
+      .filter((id) => !isDeleted(id));
+    const holderOf = (id: number) => company.factsOf(id).holder;
+    const known = [...room.bannedIds, ...room.roles.keys()].map(holderOf);
+    if (lost.some((id) => !known.includes(holderOf(id))))
+      throw new Breach("P12: undoing or reassigning lifts a ban");
+  }
+
   #knownTo({ accountId }: Cause, { contents }: Room): Content[] {
     return [...contents].filter(({ accountIds }) => accountIds.has(accountId));
   }
@@ -129,6 +155,7 @@ export class Rooms {
 
     for (const content of contents) {
       content.isMessage = true;
+      content.messageAuthorId ??= row.authorId;
       const isMeant =
         content.roomId === 0 ? content.authorId === row.authorId : content.roomId === row.roomId;
       if (content.isPending && isMeant) {

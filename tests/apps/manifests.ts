@@ -7,6 +7,7 @@ import type { Scene } from "./scene.ts";
 import { APPROVAL, listening, withBot, wordOf } from "./workspace.ts";
 
 const subscribing = (...bot_events: string[]) => ({
+  oauth_config: { scopes: { bot: ["channels:history", "channels:read"] } },
   settings: { event_subscriptions: { bot_events } },
 });
 
@@ -50,6 +51,7 @@ export function manifestTests(scene: Scene): void {
     const url = (path: string) => `http://127.0.0.1:${port}${path}`;
     const { signingSecret, verificationToken: token } = await applyManifest({
       features: { slash_commands: [{ command: "/give", url: url("/give"), should_escape: true }] },
+      oauth_config: { scopes: { bot: ["reactions:read"] } },
       settings: {
         event_subscriptions: { request_url: url("/events"), bot_events: ["reaction_added"] },
         interactivity: { request_url: url("/clicks") },

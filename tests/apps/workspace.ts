@@ -102,6 +102,7 @@ export const plain = (text: string) => ({ type: "plain_text" as const, text });
 
 export const ASSISTANT = {
   features: { assistant_view: {} },
+  oauth_config: { scopes: { bot: ["im:history"] } },
   settings: { event_subscriptions: { bot_events: ["message.im"] } },
 };
 

@@ -263,6 +263,21 @@ test.each([
   }
 });
 
+test.each(["undo", "reassign"])("a ban from a room that stays outlives %s (P12)", async (step) => {
+  const { ann, cy, bring, idOf, undo } = await chat();
+  const roomId = await ann.room("made here", 1);
+  await bring(FULL);
+  await ann.call("removeMember", { roomId, username: "sue", ban: true });
+  const request = { accountId: await idOf("sue"), receiverId: cy.id };
+  if (step === "undo") await undo();
+  else while (!(await ann.call("reassignImported", request)).done);
+  await bring(FULL);
+  const { members } = await ann.call("listMembers", { roomId, banned: true });
+  expect(members.map(({ account }) => account?.id)).toEqual([
+    step === "undo" ? await idOf("sue") : cy.id,
+  ]);
+});
+
 describe("reassigning is refused", () => {
   test.each([
     ["directory knows", provisionSue],

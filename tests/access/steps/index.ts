@@ -107,12 +107,15 @@ export const THEMES = {
     "updateBot",
     "save a bot's request URL again",
     "an admin leaves, or comes back",
+    "setAccountActive",
+    "transferOwnership",
   ],
   "imported people": [
     ...namesIn(IMPORT_STEPS),
     "setAccountActive",
     "provisionPerson",
     "createAccount",
+    "removeMember",
     "usePasswordLink",
   ],
   "imported bots": [

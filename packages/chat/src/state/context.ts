@@ -37,6 +37,8 @@ export interface Rows {
   room(id: number): RoomRow | undefined;
   /** Also of former and banned members. */
   memberRow(roomId: number, accountId: number): MemberRow | undefined;
+  /** Including former memberships, in no particular order. */
+  memberRowsOf(accountId: number): MemberRow[];
   sender(roomId: number, accountId: number): SenderRow | undefined;
 }
 
@@ -124,6 +126,7 @@ export class ApplyContext implements ChatTime {
 
 const ACCOUNT_BY_KEY = ACCOUNTS.where("username_key = ?");
 
+const MEMBER_ROWS = MEMBERS.where("account_id = ?");
 const ROOM_IDS = scalar("SELECT room_id FROM members WHERE account_id = ? AND role <> 0");
 
 /** One read transaction. */
@@ -159,6 +162,10 @@ export class ReadContext implements Rows {
 
   roomIdsOf(accountId: number): number[] {
     return this.db.all(ROOM_IDS, accountId);
+  }
+
+  memberRowsOf(accountId: number): MemberRow[] {
+    return this.db.all(MEMBER_ROWS, accountId);
   }
 
   room(id: number): RoomRow | undefined {

@@ -51,7 +51,7 @@ import {
 } from "../identity/index.ts";
 import { changeLater, LATER, type LaterRow } from "../messages/index.ts";
 import { exitRoom } from "../rooms/index.ts";
-import { credentialKindOf, resealed, stopIfUnreachable } from "./bot-tokens.ts";
+import { credentialKindOf, mayHoldBots, resealed, stopIfUnreachable } from "./bot-tokens.ts";
 import { checkBotCount } from "./bots.ts";
 import { texts } from "./texts.ts";
 
@@ -143,8 +143,7 @@ const adoptBot = write("adoptBot", {
     if (bot.makerId === admin.id) return;
     if (bot.roomId !== 0) throw denied("A room's webhook is kept, and not adopted.");
     const maker = context.state.liveAccount(bot.makerId);
-    if (maker && !maker.deactivated && !maker.guest)
-      checkRank(admin, "owner", "adopt a bot whose maker is still here");
+    if (mayHoldBots(maker)) checkRank(admin, "owner", "adopt a bot whose maker is still here");
     if (!admin.owner && readsMore(context.state, account, admin, context.revision)) {
       throw denied(texts.botAdopt, "instance");
     }

@@ -112,7 +112,11 @@ const createBotToken = write("createBotToken", {
  */
 export function appHolderOf(state: ChatState, bot: BotRow, caller: AccountRow): AccountRow {
   const maker = attributesAppsToCaller(state) ? undefined : state.liveAccount(bot.makerId);
-  return maker && !maker.deactivated && !maker.guest ? maker : caller;
+  return maker && mayHoldBots(maker) ? maker : caller;
+}
+
+export function mayHoldBots(account: AccountRow | undefined): boolean {
+  return account !== undefined && !account.deleted && !account.deactivated && !account.guest;
 }
 
 function issuerFor(

@@ -72,6 +72,7 @@ import {
   addToken,
   appHolderOf,
   checkUnused,
+  mayHoldBots,
   resealed,
   stopIfUnreachable,
   tokenHashOf,
@@ -280,10 +281,14 @@ function issueRequestUrl(
   const earlier = isTracked ? storedUrls(bot) : [];
   const urls = listUrls(requestUrl, otherUrls);
   const keptCount = urls.filter((url) => earlier.includes(url)).length;
-  if (keptCount > 0 && before.paused && !account.deactivated) throw denied(texts.botLeaversUrl);
+  if (keptCount > 0 && !mayHoldBots(state.account(before.issuerId)))
+    throw denied(texts.botOthersUrl);
   // URLs that are only saved again keep their issuer.
   if (keptCount === urls.length) return;
   const issuer = manifest || keptCount > 0 ? appHolderOf(state, bot, actor) : actor;
+  // One credential can't stop with two people. Its issuer may pass it on, though.
+  if (keptCount > 0 && before.issuerId !== issuer.id && before.issuerId !== actor.id)
+    throw denied(texts.botOthersUrl);
   const url = { accountId: account.id, kind: Kind.requestUrl, paused: account.deactivated };
   issue(context, { ...url, ...provenanceFrom(issuer) });
 }

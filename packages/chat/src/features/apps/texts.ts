@@ -10,8 +10,8 @@ export const { english, texts } = declareTexts({
   botCommands: "A bot can have {count} commands.",
   botCommandName: "A command has 1–32 letters, digits, - and _.",
   botCommandTwice: "A command is named twice.",
-  botLeaversUrl:
-    "Whoever set this request URL has lost access. If you trust it, remove it, and then set it again.",
+  botOthersUrl:
+    "Somebody else has set this request URL. If you trust it, remove it, and then set it again.",
   botAdopt: "This bot reads rooms that you can't. Only the instance owner can adopt it.",
   webhookStopped:
     "This webhook has stopped, because the person who set it up has lost access. An admin can keep or replace it.",

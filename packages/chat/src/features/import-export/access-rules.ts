@@ -89,7 +89,9 @@ export function hasDirectoryId(rows: Rows, { id }: AccountRow): boolean {
 /** False for an account that an import has created deactivated, as the next import would too. */
 export function wasDeactivatedHere({ db }: Rows, account: AccountRow): boolean {
   if (!account.deactivated) return false;
-  if (db.all(KEYS_OF, account.id).some((key) => key.cameDeactivated)) return false;
+  const keys = db.all(KEYS_OF, account.id);
+  // Another export may list the same person as active.
+  if (keys.some((key) => key.cameDeactivated)) return keys.some((key) => !key.cameDeactivated);
   // Keys from before 0.5.0 don't say. So any change since the account's creation counts.
   return account.changedRevision > account.id;
 }

@@ -53,7 +53,7 @@ import { followAsRead, followCount } from "./imported-follows.ts";
 import { FOLLOWED } from "./imported-messages.ts";
 import { hasPlace } from "./imports.ts";
 import { REASSIGNMENTS, type Reassignment, reassignMessages } from "./reassign-messages.ts";
-import { keepRemovals } from "./removals.ts";
+import { keepRemovals, passOnBans } from "./removals.ts";
 import { texts } from "./texts.ts";
 
 const IDS_AFTER = scalar("SELECT id FROM imported WHERE id > ? ORDER BY id");
@@ -93,6 +93,7 @@ const reassignImported = write("reassignImported", {
     }
     const next = nextRoom(context, job);
     if (next === undefined) {
+      passOnBans(context, accountId, receiverId);
       eraseAccount(context, from);
       return { done: true };
     }

@@ -47,3 +47,14 @@ export function restoreRemovals(context: ApplyContext, roomKey: string, roomId: 
     state.saveMember(member, { banned, removalReason: banned ? BANNED : KICKED });
   }
 }
+
+/** The receiver of an account's history gets its bans too, except in rooms that they are in. */
+export function passOnBans(context: ApplyContext, fromId: number, toId: number): void {
+  const { state } = context;
+  if (importsIgnoreAccess(state)) return;
+  const roomIds = state.memberRowsOf(fromId).flatMap((one) => (one.banned ? one.roomId : []));
+  for (const roomId of roomIds.sort((x, y) => x - y)) {
+    if (!state.liveRoom(roomId) || state.member(roomId, toId)) continue;
+    state.saveMember(memberOrBlank(context, roomId, toId), { banned: true, removalReason: BANNED });
+  }
+}

@@ -4,6 +4,7 @@
 import { denied } from "../../checks.ts";
 import type { Feature } from "../../feature.ts";
 import { read, write } from "../../operation.ts";
+import { importsIgnoreAccess } from "../../releases/0.4.0.ts";
 import { query, scalar } from "../../sql/database.ts";
 import { isInUse, isPublic } from "../../state/access.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
@@ -18,7 +19,13 @@ import { STATE_VERSION_0_4_0 } from "../../state-version.ts";
 import { dropGroup, eraseAccount, originOf, Source } from "../identity/index.ts";
 import { eraseMessages } from "../messages/index.ts";
 import { dissolveRoom } from "../rooms/index.ts";
-import { IMPORTED, importedMessagesOf, KEYS_OF, type KeyRow } from "../shared/import-store.ts";
+import {
+  IMPORTED,
+  importedMessagesOf,
+  KEYS_OF,
+  type KeyRow,
+  wasImported,
+} from "../shared/import-store.ts";
 import { USER_GROUPS, type UserGroupRow } from "../shared/user-group-store.ts";
 import {
   HELD_IMPORTED_ROOMS,
@@ -75,7 +82,17 @@ function roomStays({ db }: Rows, { id, isDefault }: RoomRow): boolean {
 /** A bot is in use once it has a token. */
 function accountStays(rows: Rows, account: AccountRow, hasToken: boolean): boolean {
   const isOurs = originOf(rows, account.id).source === Source.import;
-  return !isOurs || isInUse(account) || hasToken || hasAccessDecision(rows, account);
+  return !isOurs || isInUse(account) || hasToken || keepsKeys(rows, account);
+}
+
+/** Then the next import finds this account, and makes no new one that lacks its bans. */
+function keepsKeys(rows: Rows, account: AccountRow): boolean {
+  if (hasAccessDecision(rows, account)) return true;
+  if (importsIgnoreAccess(rows.meta) || isInUse(account)) return false;
+  return rows.memberRowsOf(account.id).some(({ roomId, banned }) => {
+    const room = banned ? rows.room(roomId) : undefined;
+    return room?.deleted === false && (!wasImported(rows, roomId) || roomStays(rows, room));
+  });
 }
 
 /** A group that the directory has taken over stays. */
@@ -155,7 +172,7 @@ const undoImports = write("undoImports", {
 function undoAccount(context: ApplyContext, account: AccountRow): void {
   const { state, db } = context;
   const keys = db.all(KEYS_OF, account.id);
-  if (hasAccessDecision(state, account)) {
+  if (keepsKeys(state, account)) {
     for (const key of keys) db.update(IMPORTED, key, { undone: true });
     return;
   }
