@@ -261,8 +261,9 @@ export function stable(json: string, ids: unknown[] = []): unknown {
     if (key === "public_key") return `${value.data.length} bytes`;
     // The health of apps and outside services changes from moment to moment.
     if (key === "dependencies") return typeof value;
-    // A picture's version is a log index, unlike a message's.
-    if (key === "version" && "media_type" in this) return typeof value;
+    // The version of a picture or of a view is a log index, unlike a message's.
+    if (key === "version" && ["media_type", "root_id", "content"].some((field) => field in this))
+      return typeof value;
     // An audit entry's id is a count, which may equal any other id by chance.
     if (key === "id" && "action" in this) return typeof value;
     if (key === "detail" && this.action === "invite.create") return numbered(Number(value));

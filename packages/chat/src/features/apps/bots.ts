@@ -285,7 +285,7 @@ function issueRequestUrl(
     throw denied(texts.botOthersUrl);
   // URLs that are only saved again keep their issuer.
   if (keptCount === urls.length) return;
-  const issuer = manifest || keptCount > 0 ? appHolderOf(state, bot, actor) : actor;
+  const issuer = manifest ? appHolderOf(state, bot, actor) : actor;
   // One credential can't stop with two people. Its issuer may pass it on, though.
   if (keptCount > 0 && before.issuerId !== issuer.id && before.issuerId !== actor.id)
     throw denied(texts.botOthersUrl);
