@@ -9,6 +9,7 @@ export const PEOPLE_SINCE = 21;
 export const SINCE_0_3_0 = 22;
 /** The state version of 0.4.0, which brought credentials' issuers and invite links for guests. */
 export const SINCE_0_4_0 = 23;
+/** The state version of 0.5.0. */
 export const SINCE_0_5_0 = 24;
 
 /** What a client's frame or unary request may cost to decode. */

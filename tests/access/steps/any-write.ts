@@ -14,6 +14,7 @@ const LATER_IDS = scalar("SELECT id FROM later");
 const UNSENT_FILES = query<[string]>(
   "SELECT client_file_id FROM files WHERE account_id = ? AND message_id = 0",
 );
+const OWN_FILE_NAME = scalar<string>("SELECT name FROM files WHERE id = ? AND account_id = ?");
 /** Whoever is refused tries again with other choices, so that most steps get somewhere. */
 const TRIES = 4;
 
@@ -95,7 +96,10 @@ function requestFor(turn: Turn, call: NamedCall, accountId: number, isBold: bool
     else if (blank === 0 && /Id$/.test(field) && isBold)
       request[field] = turn.of(allRevisions(company));
   }
-  return "sha256" in sample ? { ...request, ...fileWith(marker) } : request;
+  if (!("sha256" in sample)) return request;
+  // A piece of one's own file is the same content as that file's name.
+  const name = company.rows.db.get(OWN_FILE_NAME, Number(request.fileId ?? 0), accountId);
+  return { ...request, ...fileWith(name ?? marker) };
 }
 
 function choicesFor(

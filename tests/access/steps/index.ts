@@ -57,6 +57,7 @@ export const WEIGHTS: Partial<Record<StepName, number>> = {
   "help somebody in whose id has changed": 1,
   "bring one's bot into a room": 1,
   send: 8,
+  scheduleMessage: 8,
   adoptBot: 4,
   authorizeApp: 4,
   "an admin leaves, or comes back": 4,
