@@ -11,6 +11,7 @@ import {
   RoomRole,
   RoomVisibility,
   ThreadSummary,
+  untranslated,
 } from "@parley/protocol";
 import { ROOM_WORDS } from "@parley/protocol/text";
 import { NO_BYTES } from "../../bytes.ts";
@@ -405,8 +406,14 @@ export const IMPORTS_FEATURE: Feature = {
   operations: [importPerson, importRoom, importMembers, importFollowers, importUserGroup],
   tables: [
     keptAfterAccount(IMPORTED, "Otherwise the next import would create the account again."),
-    keptAfterAccount(IMPORTED_REMOVALS, "Otherwise the next import would lift a ban."),
-    keptAfterAccount(CHANGED_ADDRESSES, "Otherwise the next import would restore the address."),
+    keptAfterAccount(
+      IMPORTED_REMOVALS,
+      untranslated("Otherwise the next import would lift a ban.").english,
+    ),
+    keptAfterAccount(
+      CHANGED_ADDRESSES,
+      untranslated("Otherwise the next import would restore the address.").english,
+    ),
     impersonal(IMPORTED_SPANS),
     impersonal(DATE_BREAKS),
   ],
