@@ -10,6 +10,7 @@ import { LOOPBACK, Networks, sharedSettings } from "@parley/config";
 import { operatorTokenHash, type SetupToken } from "@parley/config/secrets";
 import { ChatNode } from "@parley/node";
 import { formatAddress } from "@parley/platform/addresses";
+import { VERSION } from "@parley/platform/version";
 import { logStoreAt, preparePlace, SqliteChatStore, WitnessStore } from "@parley/store";
 import { NodeTls } from "@parley/tls";
 import { announceSetup, isProxied, setupTokenFor } from "./access/first-owner.ts";
@@ -266,6 +267,7 @@ export class ParleyServer {
     return new ChatNode(
       {
         nodeId: self.id,
+        version: VERSION,
         nodes: config.nodes,
         join: config.join,
         isFirstStart,

@@ -66,6 +66,8 @@ export interface ClusterConfig {
   readonly takesSettings?: boolean;
   /** The application's settings that should be the same on all servers, in words. */
   readonly settings?: Readonly<Record<string, string>>;
+  /** This program's release, which operators are shown. */
+  readonly version?: string;
   /** The newest state version that this program knows. */
   readonly stateVersion: number;
   /** What the application adds to the bootstrap record, if this node founds the cluster. */

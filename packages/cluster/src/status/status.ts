@@ -44,7 +44,7 @@ const MEMBER_STATES: Record<StateType, MemberState> = {
 const PROBLEM_LENGTH_MAX = 1_000;
 
 interface Needs {
-  readonly config: Pick<ClusterConfig, "stateVersion">;
+  readonly config: Pick<ClusterConfig, "stateVersion" | "version">;
   readonly clock: MonotonicClock;
   readonly time: Pick<ClusterClock, "wallMs" | "clockOf">;
   readonly logger: Logger;
@@ -179,6 +179,7 @@ export class Status {
       heardRaftIds: raftIds.filter((raftId) => node.reaches(raftId)),
       ready: node.readiness.isReady,
       problems: this.problems(),
+      version: node.config.version,
     };
   }
 
@@ -240,6 +241,7 @@ export class Status {
       problems: diverged === undefined ? (healthy && report?.problems) || [] : [diverged],
       diverged: diverged !== undefined,
       differingSettings: this.#node.settings.differingOf(raftId),
+      version: report?.version,
     };
   }
 
