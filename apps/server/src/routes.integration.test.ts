@@ -20,6 +20,7 @@ const MATRIX = {
   "GET /readyz": "200",
   "GET /writable": "200",
   "GET /metrics": "200",
+  "GET /.well-known/parley/server": "200",
   "GET /session": "426",
   "POST /v1/:service/:operation": "401 403 403 200 200",
   "GET /v1/events": "401 200 200 200 200",

@@ -1,4 +1,5 @@
 // Every route of the HTTP port. A new one is a file in http/routes/ and a line here.
+
 import { API_ROUTES } from "./api/routes.ts";
 import type { Route } from "./http/route.ts";
 import { attachment } from "./http/routes/attachment.ts";
@@ -7,6 +8,7 @@ import { importedFile } from "./http/routes/imported-file.ts";
 import { logo } from "./http/routes/logo.ts";
 import { page } from "./http/routes/page.ts";
 import { livez, metrics, readyz, writable } from "./http/routes/probes.ts";
+import { serverIdentity } from "./http/routes/server-identity.ts";
 import { session } from "./http/routes/session.ts";
 import { MAIL_ROUTES } from "./mail/routes.ts";
 import { SCIM_ROUTES } from "./scim/routes.ts";
@@ -18,6 +20,7 @@ export const ROUTES = [
   readyz,
   writable,
   metrics,
+  serverIdentity,
   session,
   ...API_ROUTES,
   ...SLACK_ROUTES,

@@ -19,6 +19,7 @@ import { GrpcServer } from "./grpc/grpc-server.ts";
 import { type HttpParts, HttpServer } from "./http/http-server.ts";
 import { MemberOrigins } from "./http/member-origins.ts";
 import { loadManual } from "./http/routes/help.ts";
+import { serverIdentity } from "./http/routes/server-identity.ts";
 import { WebApp } from "./http/web-app.ts";
 import { FrontDoor } from "./https/front-door.ts";
 import { loadJobs } from "./jobs.ts";
@@ -131,6 +132,8 @@ export class ParleyServer {
       ...forBothPorts,
       readiness: () => this.#readiness.report(this.#grpc.connectionCount),
       writesWaitFor: () => this.#readiness.writesWaitFor(),
+      nodeId: self.id,
+      clusterId: () => this.#node.replica?.view().clusterId,
       metrics: this.#metrics,
       metricsFor: config.metricsFor,
       origins: this.#origins,
@@ -233,7 +236,7 @@ export class ParleyServer {
     const onGrpc = this.#tls && this.#grpc.adopt.bind(this.#grpc);
     const https = new HttpServer<RouteParts>(ROUTES, { ...parts, SNICallback, onGrpc, metricsFor });
     this.#http.push(https);
-    const redirect = new HttpServer(routes, {
+    const redirect = new HttpServer<RouteParts>([serverIdentity, ...routes], {
       ...parts,
       tls: undefined,
       connectionsMax: REDIRECTS_MAX,

@@ -40,6 +40,8 @@ async function serve(parts: Partial<HttpParts & RouteParts> = {}): Promise<Runni
   const log: string[] = [];
   const tell = (_: object, message: string) => void log.push(message);
   const server = new HttpServer<RouteParts>(ROUTES, {
+    nodeId: 1,
+    clusterId: () => undefined,
     readiness: () => ({ ready: true, detail: { revision: 7 } }),
     writesWaitFor: async () => undefined,
     metrics: { contentType: "text/plain", text: async () => "parley_up 1\n" },

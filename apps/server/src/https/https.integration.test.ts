@@ -1,4 +1,5 @@
 // tests/browser/cluster/front-door.test.ts has a real authority, which knows no rate limits.
+
 import { writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
@@ -7,6 +8,7 @@ import { connect } from "node:tls";
 import { ParleyClient } from "@parley/client";
 import { grpcTransport } from "@parley/client/grpc";
 import { listenOn } from "@parley/platform/listen";
+import { askServerIdentity } from "@parley/platform/server-identity";
 import { JoinRequest } from "@parley/protocol";
 import { handshake } from "@parley/tls";
 import { expect, onTestFinished, test } from "vitest";
@@ -24,6 +26,7 @@ const DAY_MS = 24 * 60 * 60 * 1_000;
 test("a cluster from one file serves its own certificate, also to gRPC, and reloads it", async () => {
   const [inner, outer] = [await TestAuthority.make(), await TestAuthority.make("outer")];
   const port = await freePort();
+  const plainPort = await freePort();
   const renew = async (folder: string) => {
     const { certificate, key } = await outer.sign("node", "1", { hosts: [DOMAIN, `*.${DOMAIN}`] });
     writeFileSync(join(folder, "own.crt"), certificate);
@@ -31,7 +34,7 @@ test("a cluster from one file serves its own certificate, also to gRPC, and relo
     return certificate.trim();
   };
   const files = "certificate_file: own.crt, key_file: own.key";
-  const yaml = `https: {domain: ${DOMAIN}, port: ${port}, redirect_port: 0, ${files}}`;
+  const yaml = `https: {domain: ${DOMAIN}, port: ${port}, redirect_port: ${plainPort}, ${files}}`;
   const server = await startServer(yaml, "127.0.0.1", async (folder) => {
     await inner.equip(join(folder, "certs"), [1]);
     await renew(folder);
@@ -50,6 +53,11 @@ test("a cluster from one file serves its own certificate, also to gRPC, and relo
   await client.start();
   await client.online();
   expect(client.state.nodes).toContain(`https://n1.${DOMAIN}:${port}`);
+
+  const identity = { kind: "server", clusterId: client.cluster?.clusterId, nodeId: 1 };
+  const ask = (protocol: "http" | "https", port: number) =>
+    askServerIdentity({ protocol, address: "127.0.0.1", port, name: DOMAIN }, 20_000);
+  expect([await ask("https", port), await ask("http", plainPort)]).toEqual([identity, identity]);
 
   // P10: that port lets in no peer, and no new server.
   const options = { tls: { ca: outer.ca, serverName: DOMAIN }, timeoutMs: 20_000 };
