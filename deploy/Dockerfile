@@ -7,7 +7,7 @@ RUN apt-get update && apt-get install -y --no-install-recommends curl libatomic1
  && useradd --uid 7400 --home-dir /var/lib/parley parley \
  && install -d -o parley -g parley /var/lib/parley /etc/parley/certs
 ADD parley-*-linux-$TARGETARCH.tar.gz /opt/
-ENV PATH=/opt/parley/bin:$PATH HEALTH_PORT=8400
+ENV PATH=/opt/parley/bin:$PATH HEALTH_PORT=8400 PARLEY_MANUAL_UPGRADE=1
 USER 7400:7400
 WORKDIR /var/lib/parley
 VOLUME /var/lib/parley

@@ -43,7 +43,7 @@ const reflectionProtos = {
 };
 
 /** Writes the bundle into `folder`. Returns the files that went in, relative to the root. */
-export async function bundleCommand(folder, { sourcemap }) {
+export async function bundleCommand(folder, { sourcemap, plugins = [] }) {
   const bundle = await rolldown({
     cwd: ROOT,
     input: "apps/parley/src/main.ts",
@@ -51,7 +51,7 @@ export async function bundleCommand(folder, { sourcemap }) {
     // grpc-js needs the loader only for services that Parley never adds. It would slow each start.
     external: (id, importer) => id === "@grpc/proto-loader" && importer.includes("grpc-js"),
     transform: { define: { __dirname: "import.meta.dirname" } },
-    plugins: [ownFiles, reflectionProtos],
+    plugins: [ownFiles, reflectionProtos, ...plugins],
   });
   await bundle.write({
     dir: folder,

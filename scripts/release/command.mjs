@@ -1,8 +1,10 @@
 // The npm package of the command: the `files` of the root manifest, laid out as in a clone.
-import { rmSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { existsSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import { MANIFEST, RELEASE_BUNDLE, ROOT } from "../../apps/parley/bin/bundle.mjs";
 import { bundleCommand } from "../bundler.mjs";
+import { writeBuildRecord } from "./build-record.mjs";
 import { copyCommandFiles } from "./contents.mjs";
 import { thirdPartyLicenses } from "./licenses.mjs";
 import { run, write, writeJson } from "./tools.mjs";
@@ -15,10 +17,20 @@ export async function buildCommand(folder) {
   rmSync(bundle, { recursive: true, force: true });
   await bundleCommand(bundle, { sourcemap: false });
   write(join(folder, "THIRD-PARTY-LICENSES.txt"), thirdPartyLicenses());
+  if (folder !== ROOT) writeManifest(folder);
+  writeBuildRecord(folder, stateVersion());
 }
 
-export async function stageCommand(folder) {
-  await buildCommand(folder);
+/** `npm install git+…` may run this file on a Node that can't load TypeScript. */
+function stateVersion() {
+  const pinned = join(ROOT, "node_modules/.bin/node");
+  const script = 'String(require("./packages/chat/src/state-version.ts").STATE_VERSION)';
+  const node = existsSync(pinned) ? pinned : process.execPath;
+  return Number(execFileSync(node, ["--print", script], { cwd: ROOT, encoding: "utf8" }));
+}
+
+/** Without what only a clone needs. */
+function writeManifest(folder) {
   const { name, version, description, license, type, bin, optionalDependencies } = MANIFEST;
   const manifest = { name, version, description, license, type, bin, optionalDependencies };
   writeJson(join(folder, "package.json"), { ...manifest, engines: { node: ">=18" } });

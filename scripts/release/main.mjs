@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "../../apps/parley/bin/bundle.mjs";
-import { stageCommand } from "./command.mjs";
+import { buildCommand } from "./command.mjs";
 import { DEBIAN_ARCHITECTURES, packForLinux } from "./linux.mjs";
 import { stageSdk } from "./sdk.mjs";
 import { npmPack } from "./tools.mjs";
@@ -28,7 +28,7 @@ async function release(stage) {
   if (out === OPTIONS.out.default) rmSync(out, { recursive: true, force: true });
   mkdirSync(out, { recursive: true });
   const [command, sdk] = [join(stage, "command"), join(stage, "sdk")];
-  await stageCommand(command);
+  await buildCommand(command);
   await stageSdk(sdk);
   const files = [npmPack(command, out), npmPack(sdk, out)];
   for (const arch of values["npm-only"] ? [] : values.arch) {

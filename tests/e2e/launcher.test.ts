@@ -50,7 +50,11 @@ function launch(command: string, machine: Machine): string {
     write(`node_modules/${pinned}/node`, `#!${loader}\necho pinned\n`);
   }
   const args = ["--require", "./imitation.cjs", "apps/parley/bin/parley.mjs", command];
-  const env = { PATH: process.env.PATH, NODE_DISABLE_COMPILE_CACHE: "1" };
+  const env = {
+    PATH: process.env.PATH,
+    NODE_DISABLE_COMPILE_CACHE: "1",
+    PARLEY_MANUAL_UPGRADE: "1",
+  };
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env });
   return `${status} ${stdout}${stderr}`.trim();
 }

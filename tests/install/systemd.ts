@@ -7,7 +7,7 @@ import { Machines } from "../harness/machines.ts";
 import { printed } from "../harness/pages.ts";
 import { until } from "../harness/until.ts";
 import { debianWith, type Lab, openLab, plainDebian } from "./support/podman.ts";
-import { DIST } from "./support/release.ts";
+import { DIST, makeNextRelease } from "./support/release.ts";
 import { CACHE, quoted } from "./support/shell.ts";
 
 const PAGE = "docs/operating/install.md";
@@ -32,8 +32,38 @@ async function boot({ shell, networkOf }: Lab, id: number): Promise<void> {
   await until(() => shell.succeeds(on(id, "systemctl is-active multi-user.target")), "the boot");
 }
 
+/** Each machine installs the next version in its own way, while somebody writes. */
+async function upgradeAllAtOnce({ shell }: Lab): Promise<void> {
+  await makeNextRelease("99.0.0");
+  const processIds = () =>
+    Promise.all([1, 2, 3].map((id) => shell.run(on(id, `systemctl show -p MainPID parley@${id}`))));
+  const before = await processIds();
+  const servers = [1, 2, 3].map((id) => `${Machines.address(id)}:7400`).join();
+  const flags = `--server ${servers} --ca ca.crt --timeout 60`;
+  await shell.run(`${on(1, "cat /var/lib/parley/certs/ca.crt")} >ca.crt
+    token=$(${on(1, "cat /var/lib/parley/parley.db-setup.token")})
+    parley register --username ann --setup-token="$token" ${flags}
+    parley room create attic ${flags}`);
+
+  const sent: string[] = [];
+  const writeAndLook = async () => {
+    sent.push(`note-${sent.length}`);
+    await shell.run(`parley send attic ${sent.at(-1)} ${flags}`);
+    const { output } = await shell.attempt(`parley status --json ${flags}`);
+    return output.match(/"version": ?"99\.0\.0"/g)?.length === 3;
+  };
+  await Promise.all([
+    ...WAYS.map((way, at) => shell.run(on(at + 1, `cd next\n${printed(PAGE, way)}`))),
+    until(writeAndLook, "the upgrade", 300_000),
+  ]);
+  const history = await shell.run(`parley history attic --limit ${sent.length + 10} ${flags}`);
+  expect(history.match(/note-\d+/g)).toEqual(sent);
+  // Neither apt nor a crash has restarted one out of turn.
+  expect(await processIds()).toEqual(before);
+}
+
 export function systemdTests(): void {
-  test("the README's two commands make three services, which serve HTTPS", async (context) => {
+  test("the README's two commands make three services, which serve HTTPS and upgrade themselves", async (context) => {
     const lab = await openLab(context, "init", [1, 2, 3]);
     const { shell } = lab;
     for (const id of [1, 2, 3]) await boot(lab, id);
@@ -54,6 +84,8 @@ export function systemdTests(): void {
       expect(await shell.run(page(id))).toContain("<script");
       expect(await shell.run(on(id, `systemd-analyze verify parley@${id}.service 2>&1`))).toBe("");
     }
+    await upgradeAllAtOnce(lab);
+    for (const id of [1, 2, 3]) expect(await shell.run(page(id))).toContain("<script");
     await shell.run(on(3, "systemctl restart parley@3"));
     await until(() => shell.succeeds(on(3, "parley status --can-stop 1")), "its restart");
     await shell.run(on(2, "dpkg --purge parley-chat; test -s /var/lib/parley/parley.db"));

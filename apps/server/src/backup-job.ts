@@ -69,6 +69,12 @@ class BackupJob implements ScheduledJob {
     this.#logger = host.logger;
   }
 
+  /** The leader asks for a backup before it raises the state version. */
+  requestedAtMs(): number {
+    const { members, leaderId } = this.#host.members.status();
+    return members.find(({ id }) => id === leaderId)?.rollout?.backupRequestedAtMs ?? 0;
+  }
+
   async prepare(run: Run): Promise<void> {
     encrypterFor(this.#config.encrypt_to ?? []);
     await this.#look(run, { createsFolder: true });

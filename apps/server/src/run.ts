@@ -8,7 +8,9 @@ import type { Pod } from "./kubernetes/pod.ts";
 import { createLogger } from "./log/logger.ts";
 import type { Upkeep } from "./managed/upkeep.ts";
 import { STOP_GRACE_MS, watchProcess } from "./process/shutdown.ts";
-import { filesMoved, rejoinCommand, withAdvice } from "./process/way-back.ts";
+import { filesMoved, rejoinCommand, serverArgs, withAdvice } from "./process/way-back.ts";
+import { Installation } from "./rollout/installation.ts";
+import { type PendingRestart, Rollout } from "./rollout/rollout.ts";
 import { ParleyServer, type ServerOptions } from "./server.ts";
 
 /** Runs until a signal or a fatal error ends the process. Only `parley dev` passes `more`. */
@@ -27,6 +29,7 @@ export async function runServer(flags: ServerFlags, more: Partial<ServerOptions>
       ? new (await import("./managed/upkeep.ts")).Upkeep(flags.config, self, logger)
       : undefined;
   await upkeep?.renew(config.join);
+  const sources = [upkeep?.settings, installationOf(flags)].filter((one) => one !== undefined);
   const watch = watchProcess(logger);
   const onFatal = (error: unknown) => watch.onFatal(withAdvice(error, flags, config, self));
   let server: ParleyServer | undefined;
@@ -49,10 +52,11 @@ export async function runServer(flags: ServerFlags, more: Partial<ServerOptions>
         self = selfIn(config, flags);
       }
       const onDiverged = () => diverged.resolve("diverged");
-      const options = { config, self, logger, onFatal, onDiverged, upkeep };
+      const rollout = new Rollout(sources, () => server?.replica, config.backup !== undefined);
+      const options = { config, self, logger, onFatal, onDiverged, upkeep, rollout };
       server = new ParleyServer({ ...options, ...more, isFirstStart });
       const end = await Promise.race([
-        serve(server, { pod, upkeep }, turn.signal),
+        serve(server, { pod, upkeep, rollout }, turn.signal),
         diverged.promise,
       ]);
       turn.abort();
@@ -60,11 +64,20 @@ export async function runServer(flags: ServerFlags, more: Partial<ServerOptions>
         logger.error({ event: "diverged" }, `waiting for \`${rejoinCommand(flags)}\``);
         await filesMoved(self.dbPath);
       }
-      if (end === "new settings") await server.drain();
-      await server.stop(end === "new settings" ? STOP_GRACE_MS : 0);
-      if (end === "removed") pod?.clearPlace();
+      if (typeof end === "string") {
+        await server.stop(0);
+        if (end === "removed") pod?.clearPlace();
+        continue;
+      }
+      logger.info({ event: "rollout" }, `restarting with ${end.purpose}`);
+      await server.drain();
+      await server.stop(STOP_GRACE_MS);
+      // A new program would know nothing of the signal.
+      if (watch.isSignalled()) await new Promise<never>(() => {});
+      logger.flush();
+      end.apply();
     } catch (error) {
-      if (upkeep?.goBack(error)) {
+      if (upkeep?.settings.goBack(error)) {
         await server?.stop(0);
         continue;
       }
@@ -75,12 +88,27 @@ export async function runServer(flags: ServerFlags, more: Partial<ServerOptions>
   }
 }
 
-/** Resolves only in a pod that is to join again, and in a managed server. */
+/** Undefined in a clone and in a container, which are not upgraded while they run. */
+function installationOf(flags: ServerFlags): Installation | undefined {
+  const root = process.env.PARLEY_INSTALLATION;
+  if (root === undefined) return undefined;
+  // `init` and `join` in the foreground go on as a plain server.
+  const [command, ...args] = process.argv.slice(2);
+  return new Installation(root, command === "server" ? args : serverArgs(flags));
+}
+
+interface Companions {
+  readonly pod: Pod | undefined;
+  readonly upkeep: Upkeep | undefined;
+  readonly rollout: Rollout;
+}
+
+/** Resolves in a pod that is to join again, and when it is this server's turn to restart. */
 async function serve(
   server: ParleyServer,
-  { pod, upkeep }: { readonly pod: Pod | undefined; readonly upkeep: Upkeep | undefined },
+  { pod, upkeep, rollout }: Companions,
   signal: AbortSignal,
-): Promise<"removed" | "new settings"> {
+): Promise<"removed" | PendingRestart> {
   try {
     await server.start();
   } catch (error) {
@@ -89,10 +117,13 @@ async function serve(
   }
   tuneForServing();
   const { replica } = server;
-  if (upkeep && replica)
-    return await upkeep.untilRestart(replica, signal).then(() => "new settings" as const);
-  await (pod && replica ? pod.untilRecalled(replica) : new Promise<never>(() => {}));
-  return "removed";
+  if (replica === undefined) return await new Promise<never>(() => {});
+  const ends = [
+    upkeep?.run(replica, signal),
+    rollout.untilTurn(replica, signal),
+    pod?.untilRecalled(replica).then(() => "removed" as const),
+  ];
+  return await Promise.race(ends.filter((end) => end !== undefined));
 }
 
 function tuneForServing(): void {

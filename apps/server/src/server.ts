@@ -4,7 +4,7 @@
 import { refuseUnfinishedRestore } from "@parley/backup/unfinished-restore";
 import { filesBucket, probeBucket } from "@parley/bucket";
 import type { Contact, DependencyKind } from "@parley/chat";
-import { type PeerTransport, RareWarnings } from "@parley/cluster";
+import { type PeerTransport, RareWarnings, type RolloutPort } from "@parley/cluster";
 import type { ClusterConfig, ServerNode } from "@parley/config";
 import { LOOPBACK, Networks, sharedSettings } from "@parley/config";
 import { operatorTokenHash, type SetupToken } from "@parley/config/secrets";
@@ -54,6 +54,7 @@ export interface ServerOptions {
   readonly onDiverged?: () => void;
   /** Of a server that `parley cluster init` or `join` has set up. */
   readonly upkeep?: Upkeep | undefined;
+  readonly rollout?: RolloutPort | undefined;
   /** Wraps the links to peers. */
   readonly around?: ((own: PeerTransport) => PeerTransport) | undefined;
   /** See NodeConfig. */
@@ -309,6 +310,7 @@ export class ParleyServer {
         httpsCertificates: () => this.#door?.certificates() ?? [],
         sealingSecret,
         acceptedSealingSecret: config.acceptedSealingSecret,
+        rollout: this.#options.rollout,
         transport,
         hasher: createPasswordHasher(),
         sha256,

@@ -1,5 +1,6 @@
 // The outside world: clock, disk and network. A server supplies real ones, the simulator virtual.
-import type { ServerRecord, Verdict } from "@parley/protocol";
+
+import type { RolloutReport, ServerRecord, Verdict } from "@parley/protocol";
 import type { ConfState, Entry, HardState } from "@parley/raft";
 import type { StateMachine, StateStore } from "./state-machine.ts";
 
@@ -239,10 +240,19 @@ export interface ClusterPorts<Result = LogPosition> {
   readonly transport: PeerTransport;
   readonly sha256: Sha256;
   readonly logger: Logger;
+  readonly rollout?: RolloutPort | undefined;
   /** Listens where the cluster says. Resolves with the HTTP address; empty = none. */
   readonly listen?: (address: string) => Promise<string>;
   /** The node has stopped serving for good, and has closed its files. It answers peers with why. */
   readonly onDiverged?: (verdict: Verdict) => void;
   /** Storage failed or an invariant broke: the process must end. Called at most once. */
   readonly onFatal: (error: unknown) => void;
+}
+
+/** The process's part in upgrades and other planned restarts. */
+export interface RolloutPort {
+  /** Peers and operators get it with each of this node's reports. */
+  report(): RolloutReport;
+  /** The leader asks this once all data nodes know a newer state version. */
+  mayRaiseStateVersion(): boolean;
 }

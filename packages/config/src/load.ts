@@ -7,6 +7,7 @@ import { formatAddress } from "@parley/platform/addresses";
 import { reasonOf } from "@parley/platform/errors";
 import { pathIn, strayWarning } from "@parley/platform/paths";
 import * as v from "valibot";
+import { parseDocument } from "yaml";
 import { restoreSpellings, settingsIn } from "./as-written.ts";
 import type { FilesConfig } from "./buckets.ts";
 import { checkNodes, checkReach } from "./checks.ts";
@@ -29,6 +30,7 @@ import {
   fileSchema,
   joiningFileSchema,
   type LogLevel,
+  PEER_SECTIONS,
 } from "./schema.ts";
 import { withSlipsChecked } from "./slips.ts";
 import { decode, nameOf, type Path, Source, withPlainSigns } from "./source.ts";
@@ -378,8 +380,18 @@ export function loadConfig(
   const own = parseConfig(file, text, options);
   const sharedFile = join(dirname(file), SETTINGS_FILE);
   if (!own.isManaged || (shared === undefined && !existsSync(sharedFile))) return own;
+  const sharedText = shared ?? textOf(sharedFile);
   // They come first, so that the line numbers of their mistakes are right.
-  return parseConfig(sharedFile, `${shared ?? textOf(sharedFile)}\n${text}`, options);
+  return parseConfig(sharedFile, `${sharedText}\n${withoutShared(text, sharedText)}`, options);
+}
+
+/** A server's own `timing`, `autopilot` and `peer_transport` apply only until they are shared. */
+function withoutShared(ownText: string, sharedText: string): string {
+  const own = parseDocument(ownText, { schema: "failsafe" });
+  const shared = parseDocument(sharedText);
+  const inBoth = PEER_SECTIONS.filter((name) => own.has(name) && shared.has(name));
+  for (const name of inBoth) own.delete(name);
+  return inBoth.length === 0 ? ownText : own.toString();
 }
 
 function textOf(file: string): string {

@@ -194,13 +194,6 @@ const localEntries = {
       "false",
     ),
   ),
-  peer_transport: v.optional(
-    about(
-      oneOf("sockets", "grpc"),
-      "With `grpc`, this node speaks only gRPC with its peers. Plain sockets cost less.",
-      "sockets",
-    ),
-  ),
   tls: optionalSection({
     dir: about(
       text("a folder"),
@@ -215,6 +208,33 @@ const localEntries = {
     ),
     key: about(text("a path"), "The node's private key.", "node-{id}.key in dir"),
   }),
+  kubernetes: optionalSection({
+    stateful_set: about(
+      text("a name"),
+      "The members follow the pods of this StatefulSet and of NAME-replica. The chart sets it.",
+    ),
+  }),
+  sealing_secret_file: v.optional(
+    about(
+      text("a path"),
+      "A secret, the same on all nodes, without which second factors can't be read from a backup.",
+      "`PARLEY_SEALING_SECRET`, or none",
+    ),
+  ),
+  log: optionalSection({
+    level: about(oneOf(...LOG_LEVELS), "The least severe lines that are logged.", "info"),
+  }),
+};
+
+/** The shared settings that witnesses need too. They hold no secrets. */
+const peerEntries = {
+  peer_transport: v.optional(
+    about(
+      oneOf("sockets", "grpc"),
+      "With `grpc`, this node speaks only gRPC with its peers. Plain sockets cost less.",
+      "sockets",
+    ),
+  ),
   timing: optionalSection({
     tick_ms: about(milliseconds(1, 1_000), "The step of Raft's timers.", TUNING.tickMs),
     heartbeat_ms: about(
@@ -239,22 +259,6 @@ const localEntries = {
       "The autopilot never leaves fewer voters.",
       TUNING.autopilotVotersMin,
     ),
-  }),
-  kubernetes: optionalSection({
-    stateful_set: about(
-      text("a name"),
-      "The members follow the pods of this StatefulSet and of NAME-replica. The chart sets it.",
-    ),
-  }),
-  sealing_secret_file: v.optional(
-    about(
-      text("a path"),
-      "A secret, the same on all nodes, without which second factors can't be read from a backup.",
-      "`PARLEY_SEALING_SECRET`, or none",
-    ),
-  ),
-  log: optionalSection({
-    level: about(oneOf(...LOG_LEVELS), "The least severe lines that are logged.", "info"),
   }),
 };
 
@@ -386,8 +390,10 @@ const sharedEntries = {
       "none",
     ),
   ),
+  ...peerEntries,
 };
 
+export const PEER_SECTIONS: readonly string[] = Object.keys(peerEntries);
 export const SHARED_SECTIONS: readonly string[] = Object.keys(sharedEntries);
 
 const entries = { ...localEntries, ...sharedEntries };

@@ -68,6 +68,8 @@ export interface ScheduledJob {
   readonly board: Board;
   /** A run that shows no progress for so long counts as failed, for this reason. */
   readonly stuck: { readonly afterMs: number; readonly reason: string };
+  /** The work is also due if it was last done before this time. */
+  requestedAtMs?(): number;
   /** Runs on every data node until it succeeds, so that a standby's mistakes show early. */
   prepare(run: Run): Promise<void>;
   /** Runs on the node whose turn it is. The work stays due until it calls `run.done`. */

@@ -94,7 +94,9 @@ export class Rota implements Run {
 
   isDue(): boolean {
     const nowMs = this.#host.clock.wallMs();
-    return this.lastAtMs < nowMs - (nowMs % this.#job.intervalMs);
+    const periodBeganMs = nowMs - (nowMs % this.#job.intervalMs);
+    const requestedAtMs = this.#job.requestedAtMs?.() ?? 0;
+    return this.lastAtMs < Math.max(periodBeganMs, requestedAtMs <= nowMs ? requestedAtMs : 0);
   }
 
   /** If a date in the future counted, one wrong clock would stop the job until then. */

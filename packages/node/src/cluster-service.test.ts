@@ -3,6 +3,7 @@ import type { Operation } from "@parley/cluster";
 import {
   AddServerRequest,
   DemoteServerRequest,
+  HoldStateVersionRequest,
   MakeOwnerRequest,
   ParleyError,
   PromoteServerRequest,
@@ -237,6 +238,20 @@ test.each(["createJoinToken", "revokeJoinTokens", "getSettings", "setSettings"] 
   },
 );
 
+test("P10: only an operator holds the state version, and may do so twice", async () => {
+  const world = await World.upgraded();
+  const owner = await world.register("ann");
+  const member = await world.register("bob");
+  const service = serviceOf(world, {});
+  const request = HoldStateVersionRequest.encode({ held: true }).finish();
+  const hold = (token: string) => service.holdStateVersion(request, contextOf(world, token));
+  expect((await world.failure(hold(""))).reason).toBe("UNAUTHENTICATED");
+  expect((await world.failure(hold(member.token))).reason).toBe("PERMISSION_DENIED");
+  expect(await world.clock.finish(hold(owner.token))).toEqual(
+    await world.clock.finish(hold(owner.token)),
+  );
+});
+
 describe("P10: what changes the cluster, or holds all of it, takes an operator, whom the log names:", () => {
   type Change = Exclude<
     keyof typeof ClusterRpcs,
@@ -245,6 +260,7 @@ describe("P10: what changes the cluster, or holds all of it, takes an operator, 
     | "stateHash"
     | "backup"
     | "makeOwner"
+    | "holdStateVersion"
     | "moveFiles"
     | "checkFiles"
     | keyof ManagementPort

@@ -2,6 +2,7 @@
 
 import type { Caller, Dependencies } from "@parley/chat";
 import { commandOf, denied, ensure, isId, NOBODY, STATE_VERSION_0_3_0 } from "@parley/chat";
+import { RecordKey } from "@parley/chat/cluster";
 import { storedPieces } from "@parley/chat/files";
 import type {
   CallContext,
@@ -25,6 +26,8 @@ import {
   DemoteServerRequest,
   DemoteServerResponse,
   decodeUntrusted,
+  HoldStateVersionRequest,
+  HoldStateVersionResponse,
   type HttpsCertificate,
   LIMITS,
   MakeOwnerRequest,
@@ -53,6 +56,7 @@ import { Move } from "./files/move.ts";
 import { type ManagementPort, ManagementService } from "./management.ts";
 import type { Operators } from "./operators.ts";
 import { describeOperator, type Operator } from "./operators.ts";
+import { changeRecord } from "./records.ts";
 import { StatusWatchers } from "./status-watchers.ts";
 
 const ANSWER_MS = 300;
@@ -233,6 +237,20 @@ export class ClusterService extends ManagementService {
     await this.#change({ $case: "transferLeadership", value }, context);
     const { leaderId } = this.#parts.replica.view();
     return TransferLeadershipResponse.encode({ leaderId }).finish();
+  }
+
+  async holdStateVersion(requestBytes: Uint8Array, context: CallContext): Promise<Uint8Array> {
+    const { held } = decode(HoldStateVersionRequest, requestBytes);
+    const { operators, replica, chat, clock, isWitness } = this.#parts;
+    const action = `holdStateVersion ${JSON.stringify({ held })}`;
+    return await operators.perform(action, context, async (operator) => {
+      if (isWitness === true) throw witnessError();
+      const { accessCache } = replica;
+      const host = { accessCache, clock, node: chat.node };
+      await changeRecord(host, RecordKey.stateVersionHold, () => (held ? "held" : ""));
+      this.#audit(operator, "cluster.change", action, context);
+      return HoldStateVersionResponse.encode({ stateVersion: accessCache.stateVersion }).finish();
+    });
   }
 
   /** The owner's sign-in is not enough: this is for whoever has the servers. */

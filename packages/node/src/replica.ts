@@ -1,6 +1,7 @@
 // Translates between the two halves, in both directions. The chat's service calls a `Replica`,
 // which speaks of commands and revisions. The cluster calls an `Application` with what it applied.
 import type { AccessCache, AppliedEntry, ChatTime } from "@parley/chat";
+import { RecordKey } from "@parley/chat/cluster";
 import type { AppliedListener, Replica } from "@parley/chat/service";
 import {
   type Application,
@@ -10,6 +11,7 @@ import {
   spanText,
 } from "@parley/cluster";
 import { type ClusterView, Command, encode } from "@parley/protocol";
+import { recordOf } from "./records.ts";
 import { Signals } from "./signals.ts";
 import { isTrial } from "./trial.ts";
 
@@ -22,6 +24,7 @@ export function replicaOf(
   const listeners: AppliedListener[] = [];
   const viewListeners: ((view: ClusterView) => void)[] = [];
   const trial = isTrial(log.members.record) || undefined;
+  const isHeld = () => recordOf({ accessCache }, RecordKey.stateVersionHold) !== "";
   let timeBeforeBatch = accessCache.time;
   return {
     signals,
@@ -39,7 +42,7 @@ export function replicaOf(
       onApplied: (listener) => listeners.push(listener),
       view: () => ({ ...log.view.now(), stateVersion: accessCache.stateVersion, trial }),
       onViewChanged: (listener) => viewListeners.push(listener),
-      status: () => ({ ...log.status.now(), trial }),
+      status: () => ({ ...log.status.now(), trial, stateVersionHeld: isHeld() || undefined }),
       replicasAt: (revision) => log.status.replicasAt(revision),
       positions: () => log.status.positions(),
       staleMs: () => log.liveness.staleMs(),

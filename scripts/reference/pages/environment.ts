@@ -48,6 +48,12 @@ const VARIABLES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   "The launcher": {
     PARLEY_SOURCES: "If it is set, a clone runs its sources instead of the bundle.",
+    PARLEY_MANUAL_UPGRADE:
+      "If it is set, a server runs the installed files themselves, and never restarts for a new package. The container image sets it.",
+    "CACHE_DIRECTORY XDG_CACHE_HOME":
+      "A server runs from a copy of the package under the first of these, or else under `~/.cache`. systemd sets the first.",
+    PARLEY_INSTALLATION:
+      "The launcher sets it to the folder that a server watches for a new package.",
     PARLEY_HANDED_OVER:
       "The launcher sets it when it starts the pinned Node, so that it does so only once.",
     NODE_COMPILE_CACHE:

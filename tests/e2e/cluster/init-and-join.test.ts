@@ -179,17 +179,20 @@ describe.runIf(process.platform === "linux")("init and join", { timeout: 300_000
     const moved = await fetch(`http://${host(3)}:8080/r/1?a=b`, { redirect: "manual" });
     expect(moved.headers.get("location")).toBe(`https://${DOMAIN}:8443/r/1?a=b`);
 
-    // Settings that stop the first server from starting go no further.
+    // Settings that stop a server from starting go no further.
     const taken = createServer();
     context.onTestFinished(() => void taken.close());
     await listenOn(taken, { host: host(1), port: 8444 });
     expect(await apply("")).toContain("would remove the settings of https");
     const moving = (await three.ask("show-settings")).stdout.replace("8443", "8444");
-    await apply(moving);
-    const isTold = async () => /new ones failed: .*8444/.test((await three.ask("status")).output);
-    await until(isTold, "the reason");
-    await until(() => isTrusted(1), "the previous settings");
-    expect([await isTrusted(2), await isTrusted(3)]).toEqual([true, true]);
+    // The leader goes last, so it never gets them.
+    await three.ask("transfer-leader", "3");
+    expect(await two.ask("apply-settings", save(one, "s.yaml", moving))).toMatchObject({
+      code: 1,
+      stdout: expect.stringMatching(/n1: .*new ones failed: .*8444.*not in effect/s),
+    });
+    expect((await three.ask("status")).output).toMatch(/new ones failed: .*8444/);
+    expect([await isTrusted(1), await isTrusted(3)]).toEqual([true, true]);
     taken.close();
     await apply(moving);
     for (const n of [1, 2, 3]) await until(() => isTrusted(n, 8444), `the second try at ${n}`);

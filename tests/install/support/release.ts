@@ -21,6 +21,12 @@ export async function makeRelease(): Promise<void> {
     npm install -g --ignore-scripts --prefix ${WORK}/global ${COMMAND}`);
 }
 
+/** The same packages under another version, in the folder `next` among the others. */
+export async function makeNextRelease(version: string): Promise<void> {
+  await new Shell("next-release").run(`tar xf ${COMMAND}
+    "${process.execPath}" "${import.meta.dirname}/repack.mjs" ${version} ${DIST}/next`);
+}
+
 /** Makes an older Node the shell's `node`. */
 export async function useNode(shell: Shell, version: "18.20.4" | "20.19.0"): Promise<void> {
   const name = `node-linux-${process.arch}`;

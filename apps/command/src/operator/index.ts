@@ -5,6 +5,7 @@ export const OPERATOR: Catalog = [
   ["certs: init node client", () => import("./certs/commands.ts")],
   ["cluster: token revoke-tokens show-settings apply-settings", () => import("./management.ts")],
   ["cluster: doctor", () => import("./doctor.ts")],
+  ["cluster: hold-version release-version", () => import("./state-version.ts")],
   ["cluster: init-pod", () => import("./init-pod.ts")],
   ["cluster: move-files", () => import("./files.ts")],
   ["cluster: status leader", () => import("./status.ts")],

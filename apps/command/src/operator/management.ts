@@ -1,12 +1,16 @@
 // Join tokens and shared settings, of a cluster that `parley cluster init` has made.
+
+import { ExitCode } from "@parley/platform/exit-codes";
 import { givenPath } from "@parley/platform/paths";
 import { asOperator } from "../connect/kinds.ts";
 import { duration } from "../framework/arguments.ts";
 import { argument, type Commands, flag, option } from "../framework/entry.ts";
 import { printLines } from "../text/lines.ts";
 import { askedToChange, change } from "./membership.ts";
+import { followSettings } from "./settings-outcome.ts";
 
 const TOKEN_MS = 24 * 60 * 60 * 1_000;
+const WAIT_MS = 5 * 60 * 1_000;
 
 export const commands: Commands = {
   "cluster token": asOperator({
@@ -46,25 +50,36 @@ export const commands: Commands = {
   }),
 
   "cluster apply-settings": asOperator({
-    help: "check and replace the shared settings; the servers restart with them one at a time",
+    help: "check and replace the shared settings, and wait while the servers restart one at a time",
     takes: {
       file: argument("<file>", "YAML with sections such as mail and sign_on", givenPath),
       force: flag("--force", "also remove the sections that the file lacks"),
+      wait: option(
+        "--wait <duration>",
+        "how long to wait for the restarts (default: 5 minutes)",
+        duration(TOKEN_MS),
+      ),
     },
     async run(flags, print) {
       const settings = (await import("@parley/config/managed")).collectSettings(flags.file);
-      const reply = await change(askedToChange(flags), "setSettings", {
-        settings,
-        force: flags.force,
-      });
+      const from = askedToChange(flags);
+      const request = { settings, force: flags.force };
+      const { warnings, revision } = await change(from, "setSettings", request);
       printLines(
-        reply.warnings.map((warning) => `warning: ${warning}`),
+        warnings.map((warning) => `warning: ${warning}`),
         process.stderr,
       );
-      print(
-        reply,
-        "The servers now restart with these settings, one at a time. `parley status` shows any that differs.",
-      );
+      const stored = "The settings are stored. The servers restart with them one at a time.";
+      // A server of 0.4.0 tells no more.
+      if (revision === undefined)
+        return print({ warnings }, `${stored} \`parley status\` shows any that differs.`);
+      if (!flags.json) printLines([stored]);
+      const { kind, lines } = await followSettings(from, revision, flags.wait ?? WAIT_MS);
+      if (kind !== "done") process.exitCode = ExitCode.failure;
+      const done = `All ${lines.length > 0 ? "other " : ""}servers run with these settings.`;
+      const notDone =
+        "The settings are not in effect on all servers. `parley status` follows them.";
+      print({ warnings: [...warnings, ...lines] }, ...lines, kind === "done" ? done : notDone);
     },
   }),
 };

@@ -124,8 +124,8 @@ async function enrol(folder: ServerFolder, token: JoinToken, flags: JoinFlags): 
   if (!isWitness) {
     folder.write("authorityKey", authorityKey);
     folder.write("sealingSecret", `${sealingSecret}\n`);
-    if (settings !== undefined) folder.writeSettings(settings);
   }
+  if (settings !== undefined) folder.writeSettings(settings);
   folder.writeConfig({ id, ...place, isWitness }, members);
 }
 

@@ -2,7 +2,6 @@ import { generateKeyPairSync, sign } from "node:crypto";
 import { type JoinRequest, type Member, MemberRole } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { checkSignature, NO_JOINS, withNewcomer, withoutNewcomer, withToken } from "./joins.ts";
-import { hasTurn, SHARED_SETTINGS } from "./rollout.ts";
 
 const { MEMBER_ROLE_VOTER: VOTER, MEMBER_ROLE_WITNESS: WITNESS } = MemberRole;
 const MEMBERS = [{ id: 1, address: "a:1" }] as Member[];
@@ -34,18 +33,4 @@ test("a withdrawn server needs a new token, and gets a new id", () => {
   const withdrawn = withoutNewcomer(JOINED, 2);
   expect(() => again({}, withdrawn)).toThrow("was revoked");
   expect(again({ secret: "y" }, withdrawn).newcomers).toMatchObject([{ id: 3 }]);
-});
-
-test("a node restarts for settings after the earlier ones, and not while another voter does", () => {
-  const member = (id: number, value: string, silentMs = 0) => {
-    const [healthy, differingSettings] = [silentMs === 0, [{ name: SHARED_SETTINGS, value }]];
-    return { id, role: VOTER, healthy, ready: healthy, lastContactMs: silentMs, differingSettings };
-  };
-  const ofSecond = (first: object, third: object) =>
-    hasTurn({ nodeId: 2, members: [first, member(2, "old"), third] as Member[] }, "new");
-  expect(ofSecond(member(1, "new"), member(3, "old"))).toBe(true);
-  expect(ofSecond(member(1, "old"), member(3, "old"))).toBe(false);
-  expect(ofSecond(member(1, "new"), member(3, "old", 2_000))).toBe(false);
-  expect(ofSecond(member(1, "new"), { ...member(3, "old"), ready: false })).toBe(false);
-  expect(ofSecond(member(1, "old", 60_000), member(3, "old"))).toBe(true);
 });

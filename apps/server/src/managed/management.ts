@@ -11,6 +11,7 @@ import {
   pinOf,
   type ServerFolder,
   sectionsOf,
+  witnessSettings,
 } from "@parley/config/managed";
 import type { LeaderJob, Turn } from "@parley/jobs";
 import type { ManagementPort } from "@parley/node";
@@ -43,7 +44,7 @@ import {
   withoutTokens,
   withToken,
 } from "./joins.ts";
-import { pauseWarning } from "./rollout.ts";
+import { pauseWarning, settingsRevision } from "./rollout.ts";
 
 const {
   MEMBER_ROLE_LEARNER: LEARNER,
@@ -152,6 +153,7 @@ export class Management implements ManagementPort {
     const isHeard = status.members.every((one) => one.id !== id || one.healthy);
     const settled =
       !isChanging && isHeard && (hasRole(newcomer, status) || waitsForVote(newcomer, status));
+    const settings = this.sharedSettings ?? this.#folder.settings;
     const withoutSecrets = {
       id,
       certificate,
@@ -159,10 +161,9 @@ export class Management implements ManagementPort {
       status,
       authorityKey: "",
       sealingSecret: "",
-      settings: NO_SETTINGS,
+      settings: witnessSettings(settings),
     };
     if (role === WITNESS || status.members.some((one) => one.id === id)) return withoutSecrets;
-    const settings = this.sharedSettings ?? this.#folder.settings;
     return {
       ...withoutSecrets,
       authorityKey: this.#folder.read("authorityKey"),
@@ -214,7 +215,10 @@ export class Management implements ManagementPort {
     // With the time, the same settings count as new, so that a server which failed tries again.
     const stamped = { ...wanted, atMs: host.clock.wallMs() };
     await settings.change(() => stamped);
-    return { warnings: [...warnings, ...pauseWarning(host.members.status())] };
+    return {
+      warnings: [...warnings, ...pauseWarning(host.members.status())],
+      revision: settingsRevision(host),
+    };
   }
 
   /** Does what a start would do with them. Returns the warnings. */

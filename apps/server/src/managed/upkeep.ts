@@ -7,36 +7,37 @@ import type { Logger } from "@parley/cluster";
 import type { ClusterConfig, ServerNode } from "@parley/config";
 import { ServerFolder } from "@parley/config/managed";
 import { attempt, reasonOf } from "@parley/platform/errors";
-import type { SharedSettings } from "@parley/protocol";
 import { Management } from "./management.ts";
 import { renewIfDue } from "./renewal.ts";
-import { fingerprintOf, hasTurn, SHARED_SETTINGS } from "./rollout.ts";
+import { fingerprintOf, SettingsRollout, SHARED_SETTINGS } from "./rollout.ts";
 
 const LOOK_MS = 500;
 const RENEWAL_LOOK_MS = 60 * 60 * 1_000;
 
 export class Upkeep {
+  readonly settings: SettingsRollout;
   readonly #folder: ServerFolder;
   readonly #self: ServerNode;
   readonly #logger: Logger;
   #management: Management | undefined;
-  /** Until the server has started with new settings. */
-  #previous: SharedSettings | undefined;
-  #tried: SharedSettings | undefined;
-  /** Why those did not work here. */
-  #failure = "";
   #members: string | undefined;
 
   constructor(configFile: string, self: ServerNode, logger: Logger) {
     this.#folder = new ServerFolder(dirname(configFile));
     this.#self = self;
     this.#logger = logger;
+    this.settings = new SettingsRollout({
+      folder: this.#folder,
+      isWitness: self.isWitness,
+      logger,
+      storedSettings: () => this.#management?.sharedSettings,
+    });
   }
 
   /** For `status`, which shows where the nodes differ. */
   get comparedSettings(): Record<string, string> {
     if (this.#self.isWitness) return {};
-    return { [SHARED_SETTINGS]: fingerprintOf(this.#folder.settings) + this.#failure };
+    return { [SHARED_SETTINGS]: fingerprintOf(this.#folder.settings) };
   }
 
   /** For each start of the server. A witness admits nobody. */
@@ -58,32 +59,18 @@ export class Upkeep {
     }
   }
 
-  /** Resolves once new settings are in the folder, and it is this node's turn to restart. */
-  async untilRestart(replica: Replica, signal: AbortSignal): Promise<void> {
-    this.#previous = undefined;
-    this.#folder.dropUnusedFiles();
-    const running = this.#folder.settings;
+  /** From when the server serves, until it rejects on `signal`. */
+  async run(replica: Replica, signal: AbortSignal): Promise<never> {
+    this.settings.onServing();
     let renewedAtMs = performance.now();
     for (;;) {
       await delay(LOOK_MS, undefined, { signal, ref: false });
-      const [nowMs, settings] = [performance.now(), this.#management?.sharedSettings ?? running];
+      const nowMs = performance.now();
       if (nowMs - renewedAtMs > RENEWAL_LOOK_MS) {
         renewedAtMs = nowMs;
         await this.renew(replica.status().members.map(({ address }) => address));
       }
       this.#noteMembers(replica);
-      const isTried = JSON.stringify(settings) === JSON.stringify(this.#tried);
-      if (isTried || (settings.yaml === running.yaml && this.#failure === "")) continue;
-      const wanted = fingerprintOf(settings);
-      // A node that is catching up may pass through older settings.
-      const status = replica.status();
-      const isCurrent =
-        status.hasQuorum && status.members.some(({ id, ready }) => id === status.nodeId && ready);
-      if (!isCurrent || !hasTurn(status, wanted)) continue;
-      this.#logger.info({ event: "settings" }, "restarting with the new shared settings");
-      this.#folder.writeSettings(settings);
-      [this.#previous, this.#tried, this.#failure] = [running, settings, ""];
-      return;
     }
   }
 
@@ -95,18 +82,5 @@ export class Upkeep {
     this.#members = others.join();
     // A full disk is reported elsewhere.
     attempt(() => this.#folder.writeMembers(others));
-  }
-
-  /** After a failed start. True if new settings were to blame, and the previous ones are back. */
-  goBack(cause: unknown): boolean {
-    if (this.#previous === undefined) return false;
-    this.#logger.error(
-      { event: "settings" },
-      `keeping the previous shared settings, since the new ones don't work here: ${reasonOf(cause)}`,
-    );
-    this.#failure = `, as the new ones failed: ${reasonOf(cause)}`;
-    this.#folder.writeSettings(this.#previous);
-    this.#previous = undefined;
-    return true;
   }
 }

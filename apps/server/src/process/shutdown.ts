@@ -45,12 +45,14 @@ interface Stoppable {
 }
 
 export function watchProcess(logger: ProcessLogger) {
+  let isSignalled = false;
   let isStopping = false;
   const onFatal = (error: unknown): void => {
     if (!isStopping) exitWith(logger, error);
   };
   const stop = async (server: Stoppable, why: string) => {
     logger.info({ event: "signal", why }, `shutting down: ${why}`);
+    isSignalled = true;
     await server.beforeStop();
     isStopping = true;
     setTimeout(() => {
@@ -72,5 +74,5 @@ export function watchProcess(logger: ProcessLogger) {
     process.on("disconnect", () => signal("the supervisor is gone"));
   };
   process.on("uncaughtException", onFatal).on("unhandledRejection", onFatal);
-  return { onFatal, stopOnSignals };
+  return { onFatal, stopOnSignals, isSignalled: () => isSignalled };
 }

@@ -7,11 +7,18 @@ import type { ClusterConfig, ServerFlags, ServerNode } from "@parley/config";
 
 const LOOK_MS = 500;
 
-/** The command as it is to be typed on this machine. */
-export function rejoinCommand({ id, config, join, data, insecure }: ServerFlags): string {
+/** The flags that say which server is meant, as words of a command line. */
+export function serverArgs({ id, config, join, data, insecure }: ServerFlags): string[] {
   const flags = Object.entries({ id, config, join: join?.join(","), data });
-  const given = flags.flatMap(([name, value]) => (value === undefined ? [] : `--${name} ${value}`));
-  return ["parley cluster rejoin", ...given, ...(insecure ? ["--insecure"] : [])].join(" ");
+  const given = flags.flatMap(([name, value]) =>
+    value === undefined ? [] : [`--${name}`, `${value}`],
+  );
+  return insecure ? [...given, "--insecure"] : given;
+}
+
+/** The command as it is to be typed on this machine. */
+export function rejoinCommand(flags: ServerFlags): string {
+  return `parley cluster rejoin ${serverArgs(flags).join(" ")}`;
 }
 
 /** Adds to the error of a wiped disk what to do. No step may cost the only copy of the chat. */

@@ -126,7 +126,8 @@ export class PeerFrames {
 }
 
 /** Reports are kept and shown to operators, so they are bounded (P11). */
-function isSane({ state, matches, heardRaftIds, problems }: NodeReport): boolean {
+function isSane({ state, matches, heardRaftIds, problems, version, rollout }: NodeReport): boolean {
+  if (JSON.stringify([version, rollout]).length > PROBLEMS_LENGTH_MAX) return false;
   if (problems.length > PROBLEMS_MAX || problems.join("").length > PROBLEMS_LENGTH_MAX)
     return false;
   const members = Math.max(matches.length, heardRaftIds.length);

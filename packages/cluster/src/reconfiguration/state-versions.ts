@@ -23,7 +23,7 @@ interface Needs {
   readonly config: Pick<ClusterConfig, "stateVersion">;
   readonly time: Pick<ClusterClock, "monotonicMs" | "wallMs">;
   readonly logger: Logger;
-  readonly ports: Pick<ClusterPorts, "machine" | "logStore">;
+  readonly ports: Pick<ClusterPorts, "machine" | "logStore" | "rollout">;
   readonly raft: Pick<RawNode, "term" | "propose">;
   readonly driver: Pick<Driver, "run">;
   readonly members: Pick<Members, "raftId" | "membership">;
@@ -46,6 +46,7 @@ export class StateVersions {
     this.#keepTime();
     const version = this.#knownToAll();
     if (version <= this.#underWay()) return;
+    if (ports.rollout?.mayRaiseStateVersion() === false) return;
     if (!this.#propose(version)) return;
     this.#proposed = { term: raft.term, version };
     const from = ports.machine.version;

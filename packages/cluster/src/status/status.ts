@@ -48,7 +48,7 @@ interface Needs {
   readonly clock: MonotonicClock;
   readonly time: Pick<ClusterClock, "wallMs" | "clockOf">;
   readonly logger: Logger;
-  readonly ports: Pick<ClusterPorts, "machine" | "store">;
+  readonly ports: Pick<ClusterPorts, "machine" | "store" | "rollout">;
   readonly raft: RawNode;
   readonly driver: Pick<Driver, "ticker">;
   readonly cache: Pick<LogCache, "compactedIndex">;
@@ -180,6 +180,7 @@ export class Status {
       ready: node.readiness.isReady,
       problems: this.problems(),
       version: node.config.version,
+      rollout: node.ports.rollout?.report(),
     };
   }
 
@@ -238,10 +239,11 @@ export class Status {
       bytesToGo: this.#bytesToGo(raftId, matchIndex),
       clockMs: Math.floor(time.clockOf(raftId) ?? 0),
       ready: healthy && report?.ready === true,
-      problems: diverged === undefined ? (healthy && report?.problems) || [] : [diverged],
+      problems: diverged === undefined ? problemsIn(healthy ? report : undefined) : [diverged],
       diverged: diverged !== undefined,
       differingSettings: this.#node.settings.differingOf(raftId),
       version: report?.version,
+      rollout: report?.rollout,
     };
   }
 
@@ -277,6 +279,11 @@ export class Status {
     // A broken store stops the node by itself.
     ports.store.sizeBytes().then(note, () => {});
   }
+}
+
+function problemsIn(report: NodeReport | undefined): string[] {
+  const { problems = [], rollout } = report ?? {};
+  return rollout?.problem ? [...problems, rollout.problem] : problems;
 }
 
 /** Estimates what a member that has the log up to `match` still needs from the leader. */

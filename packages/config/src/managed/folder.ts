@@ -118,6 +118,18 @@ export class ServerFolder {
     this.write("settings", yaml);
   }
 
+  /** For a server that has run with other settings. */
+  replaceSettings(settings: SharedSettings): void {
+    const hadClusterSettings = this.load().hasClusterSettings;
+    if (hadClusterSettings && !this.tryOut(settings).hasClusterSettings) {
+      // Without any such section, it would go back to the timing that it was told when it joined.
+      const document = parseDocument(this.read("config"));
+      document.set("timing", {});
+      this.write("config", document.toString());
+    }
+    this.writeSettings(settings);
+  }
+
   /** Deletes the secrets of earlier settings, and of refused ones. */
   dropUnusedFiles(): void {
     const [folder, { yaml }] = [join(this.path, "secrets"), this.settings];

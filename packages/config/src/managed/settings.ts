@@ -6,8 +6,8 @@ import { reasonOf } from "@parley/platform/errors";
 import { pathIn } from "@parley/platform/paths";
 import { UsageError } from "@parley/platform/usage-error";
 import type { SettingsFile, SharedSettings } from "@parley/protocol";
-import { type Document, isMap, isScalar, parseDocument, visit } from "yaml";
-import { SHARED_SECTIONS } from "../schema.ts";
+import { type Document, isMap, isScalar, parseDocument, stringify, visit } from "yaml";
+import { PEER_SECTIONS, SHARED_SECTIONS } from "../schema.ts";
 import { decode } from "../source.ts";
 
 export const NO_SETTINGS: SharedSettings = { yaml: "", files: [] };
@@ -74,6 +74,13 @@ export function withDomain(settings: SharedSettings, domain: string): SharedSett
   const document = settingsDocument(settings.yaml);
   document.setIn(["https", "domain"], domain);
   return { ...settings, yaml: textOf(document) };
+}
+
+/** The part that witnesses get. It leaves out comments, which may speak of secrets. */
+export function witnessSettings({ yaml }: SharedSettings): SharedSettings {
+  const all = Object.entries(parseDocument(yaml).toJS() ?? {});
+  const kept = all.filter(([name]) => PEER_SECTIONS.includes(name));
+  return { yaml: kept.length === 0 ? "" : stringify(Object.fromEntries(kept)), files: [] };
 }
 
 export function sectionsOf(yaml: string): Set<string> {

@@ -10,7 +10,13 @@ import { int, rowId, Table, text } from "../../sql/table.ts";
 import { STATE_VERSION_0_4_0 } from "../../state-version.ts";
 
 /** The log holds these numbers. */
-export const RecordKey = { joins: 1, settings: 2, certificates: 3, challenges: 4 } as const;
+export const RecordKey = {
+  joins: 1,
+  settings: 2,
+  certificates: 3,
+  challenges: 4,
+  stateVersionHold: 16,
+} as const;
 
 const KEY_MAX = 64;
 /** In bytes. It stays below `COMMAND_BYTES_MAX`, the most that a leader takes from a follower. */

@@ -1,0 +1,24 @@
+// This build as an installed package under any version number, for tests of upgrades.
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { STATE_VERSION } from "@parley/chat";
+
+const run = promisify(execFile);
+
+/** Resolves with `folder`. Another state version has the same rules, and takes a few seconds. */
+export async function makePackage(
+  folder: string,
+  version: string,
+  stateVersion: number = STATE_VERSION,
+): Promise<string> {
+  const script = join(import.meta.dirname, "make-package.mjs");
+  await run(process.execPath, [script, folder, version, String(stateVersion)]);
+  return folder;
+}
+
+/** Writes over what is in `folder`, as tar does. Resolves with the `program` for SpawnOptions. */
+export async function installPackage(made: string, folder: string): Promise<string> {
+  await run("cp", ["-R", `${made}/.`, folder]);
+  return join(folder, "apps/parley/bin/parley.mjs");
+}
