@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { defineConfig, type ViteUserConfig } from "vitest/config";
+import { FailureList } from "./tests/harness/failure-list.ts";
 import { LongestFirst } from "./tests/harness/file-order.ts";
 import { type Project, projectFor, TEST_FILES } from "./tests/harness/projects.ts";
 import { QuietReporter } from "./tests/harness/quiet-reporter.ts";
@@ -75,7 +76,7 @@ export default defineConfig(({ mode }) => {
   return {
     test: {
       projects,
-      reporters: [new QuietReporter()],
+      reporters: [new QuietReporter(), new FailureList()],
       tags: [
         {
           name: "extra",
