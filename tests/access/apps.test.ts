@@ -125,3 +125,34 @@ test("P12: a bot deletes only its own messages, also in a room that it has made"
   expect(it.lastRefusal?.reason).toBe("PERMISSION_DENIED");
   expect(await it.call("delete", { roomId, seqs: [2] }, token)).toBeDefined();
 });
+
+test("P12: an event that waits is dropped once the manifest no longer asks for it", async () => {
+  const { it, lea, kim, roomId } = await company();
+  const botId = await botOf(it, lea.token, roomId);
+  const subscribe = (events: string[], scopes: BotScope[]) =>
+    lea.call("updateBot", { botId, manifest: manifestWith({ events, scopes }) });
+  await subscribe(["message.groups", "app_mention"], [WRITE, READ]);
+  await lea.call("updateBot", { botId, requestUrl: "https://lea.test/", signingSecret: secret });
+  await it.deliveries.stop();
+  await kim.call("send", { roomId, body: "among people", clientMessageId: "1" });
+  await kim.call("send", { roomId, body: "@robot for you", clientMessageId: "2" });
+  await subscribe(["app_mention"], [WRITE]);
+  await it.deliveries.start();
+  const requests = vi.spyOn(it.deliveries, "onRequest").mockReturnValue();
+  await it.world.clock.advance(3 * JOB_STEP_MS);
+  const delivered = requests.mock.calls.join();
+  expect(delivered).toContain("for you");
+  expect(delivered).not.toContain("among people");
+});
+
+test("adopting one's own bot ends none of its webhooks", async () => {
+  const { it, lea, boss, roomId } = await company();
+  const botId = await botOf(it, lea.token, roomId);
+  const kind = BotTokenKind.BOT_TOKEN_KIND_WEBHOOK;
+  await lea.call("createBotToken", { botId, kind, roomId, secret: "w".repeat(22) });
+  const issued = async () => (await boss.call("listCredentials", { username: "lea" }))?.issued;
+  expect(await lea.call("adoptBot", { botId })).toBeDefined();
+  expect(await issued()).toHaveLength(2);
+  await boss.call("adoptBot", { botId });
+  expect(await issued()).toHaveLength(0);
+});

@@ -80,7 +80,8 @@ export class Apps {
     const company = this.#company;
     return this.#heard.splice(0).map(({ interaction, token }) => {
       const { roomId, seq, view } = interaction;
-      const [botId, { accountId }] = [token.accountId, signIn];
+      const botId = token.accountId;
+      const { accountId } = signIn;
       const breach = company.breachBy(token) ?? company.breachBy(signIn);
       if (breach) throw breach;
       if (interaction.botId !== botId || interaction.accountId !== accountId)

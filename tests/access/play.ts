@@ -47,7 +47,8 @@ export async function found(settings: Settings): Promise<Company> {
     sessionsOf(company).find(({ person }) => person.name === name) as Session;
   const tokenOf = (name: string) => sessionOf(name).token;
   for (const person of company.people) {
-    const [{ name: username }, password] = [person, company.newSecret()];
+    const username = person.name;
+    const password = company.newSecret();
     if (username === "tom") await signOn(company, person, { admin: true });
     if (!["boss", "lea", "kim"].includes(username)) continue;
     const reply = await company.call("register", { username, password });

@@ -1,6 +1,6 @@
 // Watches rooms and messages change, whichever operation changes them. Each change widens audiences
 // only as far as the person who caused it was entitled to share.
-import { RoomRemovalReason, RoomRole } from "@parley/protocol";
+import { Command, RoomRemovalReason, RoomRole } from "@parley/protocol";
 import { isHeld } from "../../packages/chat/src/features/shared/retention-store.ts";
 import { isDirect, isPublic } from "../../packages/chat/src/state/access.ts";
 import {
@@ -43,8 +43,8 @@ interface Room {
 export class Rooms {
   readonly #company: Company;
   readonly #rooms = new Map<number, Room>();
-  /** By id, each message's author, and its first content. */
-  readonly #messages = new Map<number, { authorId: number; first: Content | undefined }>();
+  /** By id, each message as it was last seen, and its first content. */
+  readonly #messages = new Map<number, { row: MessageRow; first: Content | undefined }>();
   #revision = 0;
 
   constructor(company: Company) {
@@ -146,12 +146,11 @@ export class Rooms {
     const room = this.#rooms.get(row.roomId) as Room;
     const contents = audiences.foundIn(textOf(row));
     const known = this.#messages.get(row.id);
-    if (known && known.authorId !== row.authorId && isHeld(rows, row.roomId)) {
+    if (known && known.row.authorId !== row.authorId && isHeld(rows, row.roomId)) {
       throw new Breach("P15: a message on legal hold gets another author");
     }
-    const isByOtherBot = cause.accountId !== row.authorId && rows.account(cause.accountId)?.bot;
-    if (row.deleted && isByOtherBot) throw new Breach("P12: a bot deletes somebody else's message");
-    this.#messages.set(row.id, { authorId: row.authorId, first: known?.first ?? contents[0] });
+    if (row.deleted && !known?.row.deleted) this.#observeDeletion(row);
+    this.#messages.set(row.id, { row, first: known?.first ?? contents[0] });
 
     for (const content of contents) {
       content.isMessage = true;
@@ -167,6 +166,15 @@ export class Rooms {
         this.#publish(content, room, isOpen, known?.first);
       } else if (cause.isImport) this.#bring(content, room);
     }
+  }
+
+  /** The log says who did it, since a job may delete while somebody's call is under way. */
+  #observeDeletion({ authorId, changedRevision }: MessageRow): void {
+    const { rows, world } = this.#company;
+    const command = world.log.commandsByIndex.get(changedRevision);
+    const actor = command && rows.account(Command.decode(command).accountId);
+    if (actor?.bot && actor.id !== authorId)
+      throw new Breach("P12: a bot deletes somebody else's message");
   }
 
   #publish(content: Content, room: Room, isForNewcomers: boolean, within?: Content): void {

@@ -304,6 +304,17 @@ describe("reassigning is refused", () => {
   });
 });
 
+test("history can be reassigned to a leaver, who stays deactivated (P13)", async () => {
+  const { ann, cy, bring, find, idOf, setActive } = await chat();
+  await bring(FULL);
+  await setActive("cy", false);
+  const request = { accountId: await idOf("sue"), receiverId: cy.id };
+  while (!(await ann.call("reassignImported", request)).done);
+  await bring(FULL);
+  expect(await find("sue")).toBeUndefined();
+  expect((await find("cy"))?.account?.deactivated).toBe(true);
+});
+
 test("after reassigning, no import gives the receiver an address that was paused (P12)", async () => {
   const { ann, bring, find, idOf, setActive } = await chat();
   await bring(FULL);

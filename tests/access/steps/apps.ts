@@ -97,7 +97,8 @@ export const APP_STEPS = {
     return company.call("updateBot", { botId: turn.bot().id, manifest }, turn.admin().token);
   },
   async useApp(turn, company) {
-    const [signIn, botId] = [secretOf(turn, "sign-in"), secretOf(turn, "client secret").accountId];
+    const signIn = secretOf(turn, "sign-in");
+    const botId = secretOf(turn, "client secret").accountId;
     const everybody = [
       signIn,
       ...sessionsOf(company).map(({ token }) => signInWith(company, token)),
@@ -118,10 +119,8 @@ export const APP_STEPS = {
   },
   async showView(turn, company) {
     const { apps } = company;
-    const [signIn, { accountId: usedId }] = [
-      secretOf(turn, "sign-in"),
-      secretOf(turn, "client secret"),
-    ];
+    const signIn = secretOf(turn, "sign-in");
+    const usedId = secretOf(turn, "client secret").accountId;
     const token = secretOf(turn, "bot token");
     const view = { botId: token.accountId, accountId: signIn.accountId };
     const shortcut = { use: AppUse.APP_USE_SHORTCUT, botId: usedId, shortcutId: "it" };

@@ -119,13 +119,15 @@ export const BOT_STEPS = {
       keepSecret(company, admin, { kind: "request URL", accountId: botId, value: url });
   },
   async createWebhook(turn, company) {
-    const [{ roomId, person, account, token }, value] = [turn.inRoom(), company.newSecret()];
+    const { roomId, person, account, token } = turn.inRoom();
+    const value = company.newSecret();
     const reply = await company.call("createWebhook", { roomId, secret: value }, token);
     const issued = { person, accountId: reply?.account?.id ?? 0, issuerId: account.id };
     if (reply) company.secrets.push({ kind: "webhook", ...issued, value });
   },
   async keepWebhook(turn, company) {
-    const [webhook, admin] = [turn.secret(({ kind }) => kind === "webhook"), turn.admin()];
+    const webhook = turn.secret(({ kind }) => kind === "webhook");
+    const admin = turn.admin();
     // A room's webhook gets its account and its token in one revision.
     if (
       await company.call(
@@ -164,10 +166,8 @@ export const BOT_STEPS = {
     return company.call("updateProfile", { displayName: "Robot" }, value);
   },
   async "a bot makes a private room for somebody"(turn, company) {
-    const [{ value }, { username }] = [
-      turn.secret(({ kind }) => kind === "bot token"),
-      turn.account(),
-    ];
+    const { value } = turn.secret(({ kind }) => kind === "bot token");
+    const { username } = turn.account();
     const request = { name: company.audiences.newMarker(), visibility: 2 as const };
     const roomId = (await company.call("createRoom", request, value))?.room?.id ?? 0;
     await company.call("inviteMember", { roomId, username }, value);

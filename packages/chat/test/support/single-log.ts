@@ -52,6 +52,7 @@ export class SingleLog implements Replica {
   readonly proposed: Command[] = [];
   /** Every command in the log, stamped, for another node's log. */
   readonly commands: Uint8Array[] = [];
+  readonly commandsByIndex = new Map<number, Uint8Array>();
   readonly presence = new Map<number, boolean>();
   readonly #clock: VirtualClock;
   readonly #machine: ChatMachine;
@@ -107,6 +108,7 @@ export class SingleLog implements Replica {
   append(command: Uint8Array): number {
     this.#lastIndex += 1;
     if (command.length > 0) this.commands.push(command);
+    this.commandsByIndex.set(this.#lastIndex, command);
     this.#unapplied.push({ index: this.#lastIndex, term: 1, command });
     this.#schedule();
     return this.#lastIndex;

@@ -19,14 +19,14 @@ export const IMPORTED_REMOVALS = new Table("imported_removals", {
 });
 const REMOVALS_FROM = IMPORTED_REMOVALS.where("room_key = ? ORDER BY person_key");
 
-function wasRemoved({ role, banned, removalReason }: MemberRow): boolean {
+function isOutByRemoval({ role, banned, removalReason }: MemberRow): boolean {
   return role === 0 && (banned || removalReason === KICKED || removalReason === BANNED);
 }
 
 /** Call it before the room or the account loses its keys. */
 export function keepRemovals({ state, db }: ApplyContext, members: readonly MemberRow[]): void {
   if (importsIgnoreAccess(state)) return;
-  const removed = members.filter(wasRemoved);
+  const removed = members.filter(isOutByRemoval);
   removed.sort((x, y) => x.roomId - y.roomId || x.accountId - y.accountId);
   for (const { roomId, accountId, banned } of removed)
     for (const { sourceKey: roomKey } of db.all(KEYS_OF, roomId))
