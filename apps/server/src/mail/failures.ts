@@ -23,6 +23,8 @@ const DAILY_LIMIT = /^5\d\d[ -]5\.4\.5\b|SubmissionQuotaExceeded/;
 const RATE_LIMIT = /too (many|much)|throttl|\brate\b|concurrent/i;
 /** Exchange refuses a `from` that the login may not use only after the message. */
 const SEND_AS_DENIED = /^5\d\d[ -]5\.(2\.252|7\.60)\b|SendAsDenied/;
+/** Exchange then refuses every login, whatever the credentials. */
+const SMTP_AUTH_OFF = /SmtpClientAuthentication is disabled|security defaults/i;
 /** 5.1.x is about the address, as in "User unknown in relay recipient table". */
 const RELAY_DENIED = /^5\d\d(?![ -]5\.1\.).*\brelay/i;
 
@@ -48,7 +50,9 @@ export function explain(config: MailConfig, error: SmtpError): Failure {
   if (DAILY_LIMIT.test(response) || (isPutOff && RATE_LIMIT.test(response)))
     return failure("throttle", `${place} limits what Parley sends (${said}). Parley slows down.`);
   if (code === "EAUTH" || responseCode === 530) {
-    const advice = `Check mail.username and ${config.oauth ? "mail.oauth" : "its password"}.`;
+    const advice = SMTP_AUTH_OFF.test(response)
+      ? "Allow SMTP AUTH for the mailbox, which Microsoft's security defaults forbid."
+      : `Check mail.username and ${config.oauth ? "mail.oauth" : "its password"}.`;
     return failure("refusal", `${place} refused the login (${said}). ${advice}`);
   }
   if (responseCode === 0)

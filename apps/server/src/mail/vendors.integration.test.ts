@@ -52,7 +52,7 @@ test("Microsoft's own reason is shown for a password, a wrong secret and a forei
     problem: expect.stringMatching(problem),
   });
   expect(await sender({ oauth: undefined })()).toEqual(
-    refused(/login \(535 5.7.139 SmtpClientAuthentication is disabled/),
+    refused(/login \(535 5.7.139 SmtpClientAuthentication is disabled.*security defaults/),
   );
   expect(await sender({}, "a slip")()).toEqual(refused(/no access token.*AADSTS7000215/));
   expect(await sender({ from: "boss@example.org" })()).toEqual(refused(/5.2.252.*mail\.from/));

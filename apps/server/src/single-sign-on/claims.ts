@@ -1,7 +1,7 @@
 // Reads what a provider says about somebody, and holds it against the configuration.
 import type { Claims } from "@parley/chat";
 import { signOnFailed } from "@parley/chat/identity";
-import { GOOGLE, isSharedIssuer, isTenantGuest, type SignOnConfig } from "@parley/config";
+import { GOOGLE, isEntra, isSharedIssuer, isTenantGuest, type SignOnConfig } from "@parley/config";
 import { texts } from "./texts.ts";
 
 type Said = Readonly<Record<string, unknown>>;
@@ -45,7 +45,7 @@ export function readClaims(config: SignOnConfig, idToken: Said, userInfo: Said =
   checkDomain(
     config,
     issuer === GOOGLE ? textOf(said.hd) : email.slice(email.lastIndexOf("@") + 1),
-    typed,
+    said,
     email,
   );
   const claimed = said[config.groups_claim] ?? undefined;
@@ -71,12 +71,16 @@ export function readClaims(config: SignOnConfig, idToken: Said, userInfo: Said =
 function checkDomain(
   { allowed_domains: allowed }: SignOnConfig,
   domain: string,
-  typed: string,
+  said: Said,
   verified: string,
 ): void {
   if (allowed === undefined || (verified.includes("@") && allowed.includes(domain.toLowerCase())))
     return;
-  if (typed === "") throw signOnFailed(texts.noClaim);
+  if (textOf(said.email) === "") throw signOnFailed(texts.noClaim);
+  if (verified === "" && verificationIn(said) === undefined) {
+    const claim = isEntra(textOf(said.iss)) ? "xms_edov" : "email_verified";
+    throw signOnFailed(texts.noVerificationClaim({ claim }));
+  }
   if (verified === "") throw signOnFailed(texts.signOnUnverified);
   throw signOnFailed(texts.signOnDomain({ domains: allowed.join(" or ") }));
 }

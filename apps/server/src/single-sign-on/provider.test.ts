@@ -155,6 +155,15 @@ test("an email address is either verified or unverified", () => {
     expect(read(no)).toMatchObject({ email: "", unverifiedEmail: email });
 });
 
+test.for([
+  [{ iss: ENTRA }, "add the xms_edov claim"],
+  [{ iss: "https://acme.okta.com" }, "add the email_verified claim"],
+  [{ iss: ENTRA, xms_edov: false }, "Verify it there"],
+] as const)("with allowed_domains, %j is told: %s", ([claims, advice]) => {
+  const config = configOf(claims.iss, "allowed_domains: example.org");
+  expect(() => readClaims(config, { ...claims, email: EMAIL.email })).toThrow(advice);
+});
+
 test.for(["common", "Organizations", "consumers"])("Entra's %s needs allowed_domains", (tenant) => {
   const read = (more: string) =>
     readClaims(configOf(ENTRA.replace(TENANT, tenant), more), { iss: ENTRA, ...EMAIL });

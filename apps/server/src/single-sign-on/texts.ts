@@ -3,6 +3,8 @@ import { declareTexts } from "@parley/protocol";
 
 export const { english, texts } = declareTexts({
   noClaim: "The provider sent no email address. Ask an admin to add the email claim.",
+  noVerificationClaim:
+    "The provider didn't say whether your email address is verified. Ask an admin to add the {claim} claim.",
   signOnUnverified:
     "The provider hasn't verified your email address. Verify it there, or ask an admin.",
   signOnDomain: "Sign in with your account at {domains}.",
