@@ -58,6 +58,8 @@ describe("real tools", () => {
   beforeAll(async () => {
     server = await startServer();
     ann = await signedUp([server.address], "ann");
+    // The first request compiles the sources of these routes, and the tools wait only 4 seconds.
+    await fetch(`${server.http}/api/api.test`);
   });
   afterAll(async () => {
     await ann.close();

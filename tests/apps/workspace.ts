@@ -14,7 +14,6 @@ export async function signedUp(servers: readonly string[], username: string) {
   const client = new ParleyClient({ servers, transport: grpcTransport() });
   await client.start();
   await client.register({ username, password: PASSWORD });
-  // A new cluster raises it a moment after it has a leader.
   return client;
 }
 

@@ -58,6 +58,8 @@ export function serve(
 }
 
 export class Thread<Api extends Methods> {
+  /** False while it still loads its code. */
+  hasAnswered = false;
   private readonly file: string;
   private readonly health: Health;
   private readonly worker: Worker;
@@ -128,6 +130,7 @@ export class Thread<Api extends Methods> {
   }
 
   private settle(reply: Reply | ArrayBuffer): void {
+    this.hasAnswered = true;
     const answer = this.pending.shift();
     if (reply instanceof ArrayBuffer) answer?.resolve(reply);
     else if (reply.error === undefined) answer?.resolve(reply.value);

@@ -4,11 +4,12 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import { messageOf, SearchRequest, SearchResponse } from "@parley/protocol";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { SEGMENT_REVISIONS } from "../../chat/src/search/segments.ts";
 import { hashAndSync } from "../src/chat/snapshots/head.ts";
 import { chatPath } from "../src/files.ts";
 import { logStoreAt, SqliteChatStore } from "../src/index.ts";
+import { Thread } from "../src/thread.ts";
 import { chatEntries } from "./contract/chat-script.ts";
 import { THREE_VOTERS } from "./contract/chat-store-contract.ts";
 import { type ScratchDirectory, scratchDirectory } from "./scratch-directory.ts";
@@ -79,6 +80,20 @@ test("messages are found as soon as they are applied, and indexed in the backgro
   expect(found.hits[0]?.ranges.length).toBeGreaterThan(4);
   await expect.poll(() => unindexed(directory)).toBeLessThan(256);
   expect(await search(chat, "message revision 119*")).toEqual(found);
+});
+
+test("other reads share two threads, but none waits for the second to start", async () => {
+  const { chat } = await openOn(scratch());
+  await applyAll(chat);
+  const request = new Uint8Array();
+  const read = () => chat.read({ kind: "operation", operation: "listRooms", request, ...ALICE });
+  using asked = vi.spyOn(Thread.prototype, "callBare");
+  const countThreadsUsed = async () => {
+    await Promise.all([read(), read(), read()]);
+    return new Set(asked.mock.contexts).size;
+  };
+  expect(await countThreadsUsed()).toBe(1);
+  await expect.poll(countThreadsUsed).toBe(2);
 });
 
 test("P11: under a load that never pauses, the index keeps within its bound", async () => {

@@ -150,11 +150,19 @@ export class SqliteChatStore implements ChatStore {
 
   private readerFor(query: ChatQuery): Thread<ReadApi> {
     if (!this.isOpen) throw StorageError.closed(this.path);
-    const { first, second } = this.readers;
-    const isSearch = query.kind === "operation" && query.operation === "search";
-    const isFirstBusier = this.isFirstMovingWal || first.callsPending > (second?.callsPending ?? 0);
-    const role = query.kind === "recompute-hash" ? "hash" : isSearch ? "search" : "second";
-    if (role === "second" && !isFirstBusier) return first;
+    if (query.kind === "recompute-hash") return this.startReader("hash");
+    if (query.kind === "operation" && query.operation === "search")
+      return this.startReader("search");
+    const { first } = this.readers;
+    if (!this.isFirstMovingWal && first.callsPending === 0) return first;
+    const second = this.startReader("second");
+    const isFirstBusier = this.isFirstMovingWal || first.callsPending > second.callsPending;
+    // Loading a thread's code takes far longer than the read that is ahead.
+    return isFirstBusier && second.hasAnswered ? second : first;
+  }
+
+  /** Starts it only once. */
+  private startReader(role: "second" | "search" | "hash"): Thread<ReadApi> {
     if (this.readers[role] === undefined) {
       this.readers[role] = new Thread(READ_WORKER, this.options.module, this.path, this.health);
       // A failure also rejects the read that follows.
