@@ -37,6 +37,55 @@ function* filesIn(root: string, inner: readonly string[]): Generator<Entry> {
   }
 }
 
+/**
+ * The library reads each header in two small parts. Through the thread pool, a large zip would take
+ * minutes to list on a busy machine, so those reads are synchronous.
+ */
+class ZipReader extends yauzl.RandomAccessReader {
+  readonly #path: string;
+  #file: number | undefined;
+
+  constructor(path: string) {
+    super();
+    this.#path = path;
+  }
+
+  override _readStreamForRange(start: number, end: number): Readable {
+    return createReadStream(this.#path, { start, end: end - 1 });
+  }
+
+  override read(
+    buffer: Buffer,
+    offset: number,
+    length: number,
+    position: number,
+    done: (error: Error | null, bytesRead?: number) => void,
+  ): void {
+    try {
+      setImmediate(done, null, this.#readInto(buffer.subarray(offset, offset + length), position));
+    } catch (cause) {
+      setImmediate(done, cause as Error);
+    }
+  }
+
+  override close(done?: (error: null) => void): void {
+    if (this.#file !== undefined) closeSync(this.#file);
+    this.#file = undefined;
+    done?.(null);
+  }
+
+  hasHeaderAt(position: number): boolean {
+    const found = Buffer.alloc(CENTRAL_HEADER.length);
+    this.#readInto(found, position);
+    return found.toString("latin1") === CENTRAL_HEADER;
+  }
+
+  #readInto(buffer: Buffer, position: number): number {
+    this.#file ??= openSync(this.#path, "r");
+    return readSync(this.#file, buffer, { position });
+  }
+}
+
 async function openZip(path: string, bytes: number): Promise<Archive> {
   const damaged = (cause: unknown) => {
     if (cause instanceof Error && "syscall" in cause)
@@ -45,12 +94,16 @@ async function openZip(path: string, bytes: number): Promise<Archive> {
   };
   // Slack writes names in UTF-8 without saying so, which the library would garble.
   const options = { autoClose: false, decodeStrings: false, lazyEntries: true };
-  const zip = await promisify<string, yauzl.Options, yauzl.ZipFile>(yauzl.open)(
-    path,
-    options,
-  ).catch(damaged);
+  const open = promisify<ZipReader, number, yauzl.Options, yauzl.ZipFile>(
+    yauzl.fromRandomAccessReader,
+  );
+  const reader = new ZipReader(path);
+  const zip = await open(reader, bytes, options).catch((cause) => {
+    reader.close();
+    return damaged(cause);
+  });
   try {
-    const entries = await entriesOf(zip, path).catch(damaged);
+    const entries = await entriesOf(zip, reader).catch(damaged);
     if (zip.entryCount > ENTRIES_MAX)
       throw new UsageError(
         `${path} has over ${ENTRIES_MAX} files. Unpack it, and import the folder.`,
@@ -67,15 +120,14 @@ async function openZip(path: string, bytes: number): Promise<Archive> {
 }
 
 /** The library ends a stream that is longer than its entry has claimed. */
-async function entriesOf(zip: yauzl.ZipFile, path: string): Promise<Entry[]> {
+async function entriesOf(zip: yauzl.ZipFile, reader: ZipReader): Promise<Entry[]> {
   const entries: Entry[] = [];
-  const file = openSync(path, "r");
   const open = promisify<yauzl.Entry, Readable>(zip.openReadStream.bind(zip));
   await new Promise<void>((resolve, reject) => {
     const readNext = () => {
       // Without zip64, as in exports of 0.3.0, the count is wrong beyond 65,535. Trusting it would
       // leave out the other entries without a word.
-      if (entries.length === zip.entryCount && hasHeaderAt(file, Number(zip.readEntryCursor)))
+      if (entries.length === zip.entryCount && reader.hasHeaderAt(Number(zip.readEntryCursor)))
         zip.entryCount += 1;
       if (zip.entryCount > ENTRIES_MAX) resolve();
       else zip.readEntry();
@@ -88,7 +140,7 @@ async function entriesOf(zip: yauzl.ZipFile, path: string): Promise<Entry[]> {
       readNext();
     });
     readNext();
-  }).finally(() => closeSync(file));
+  });
   return entries;
 }
 
@@ -101,10 +153,4 @@ function placeOf(entry: yauzl.Entry): yauzl.Entry {
   place.uncompressedSize = entry.uncompressedSize;
   place.relativeOffsetOfLocalHeader = entry.relativeOffsetOfLocalHeader;
   return place;
-}
-
-function hasHeaderAt(file: number, position: number): boolean {
-  const found = Buffer.alloc(CENTRAL_HEADER.length);
-  readSync(file, found, { position });
-  return found.toString("latin1") === CENTRAL_HEADER;
 }
