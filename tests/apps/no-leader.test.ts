@@ -58,7 +58,7 @@ test("a streamed answer is whole, although its pieces go to all nodes and the le
   for (const [turn, markdown_text] of words.entries()) {
     await at(turn).chat.appendStream({ channel, ts, markdown_text });
     if (turn !== 150) continue;
-    const leaderId = (await statusOf(three.grpc(1)))?.leaderId as (typeof IDS)[number];
+    const leaderId = await three.leader();
     running = running.filter((id) => id !== leaderId);
     await three.servers[leaderId].kill();
   }

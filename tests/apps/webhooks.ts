@@ -90,7 +90,7 @@ export function webhookTests(scene: Scene): void {
   test("P11: a sender that floods is told to come again, and others are served", async () => {
     const server = await startServer("limits: {sends_per_second: 1, sends_burst: 50}");
     const ann = await signedUp([server.address], "ann");
-    onTestFinished(() => ann.close().then(server.stop));
+    onTestFinished(() => ann.close().then(() => server.stop()));
     const [flooder, other] = [await withBot(ann, server.http), await withBot(ann, server.http)];
     const answers = new Set<string>();
     const flood = async () => {

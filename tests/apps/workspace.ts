@@ -67,7 +67,8 @@ export async function ephemeralsOf(client: ParleyClient): Promise<Ephemeral[]> {
   onTestFinished(client.onEphemeral((ephemeral) => seen.push(ephemeral)));
   const subscription = client.subscribe({ onItem: () => {} });
   onTestFinished(() => subscription.close());
-  await client.online();
+  // A call waits until the server has the subscription.
+  await client.call("listRooms", {});
   return seen;
 }
 

@@ -19,7 +19,8 @@ export interface RunningServer {
   readonly log: readonly string[];
   /** What made it stop by itself. */
   readonly fatal: () => unknown;
-  stop(): Promise<void>;
+  /** `graceMs` is how long work under way may go on. */
+  stop(graceMs?: number): Promise<void>;
 }
 
 /** Resolves once all features work. `extra` is more YAML. `prepare` adds files to its folder. */
@@ -55,8 +56,8 @@ export async function startServer(
     http: `http://127.0.0.1:${httpPort}`,
     log,
     fatal: () => fatal,
-    stop: async () => {
-      await server.stop(1_000);
+    stop: async (graceMs = 1_000) => {
+      await server.stop(graceMs);
       rmSync(folder, { recursive: true, force: true });
     },
   };

@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { claimFreePorts, type PortClaim } from "../../apps/dev/src/ports.ts";
 import { parley, type Ran } from "./command.ts";
 import { ServerProcess } from "./server-process.ts";
-import { untilNewestStateVersion } from "./status.ts";
+import { leaderSeenBy, untilNewestStateVersion } from "./status.ts";
 import { until } from "./until.ts";
 
 export const IDS = [1, 2, 3] as const;
@@ -79,6 +79,16 @@ export class ThreeServers {
     if (!this.#isNew) return;
     this.#isNew = false;
     await untilNewestStateVersion(ids.map((id) => this.grpc(id)));
+  }
+
+  /** Waits until node 1 knows one. */
+  async leader(): Promise<Id> {
+    let id = 0;
+    await until(async () => {
+      id = await leaderSeenBy(this.grpc(1));
+      return id !== 0;
+    }, "a leader");
+    return id as Id;
   }
 
   async isReady(id: Id): Promise<boolean> {

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { signedUp } from "../apps/workspace.ts";
 import { ParleyProcess } from "../harness/command.ts";
 import { busyWorkspace, writeZip } from "../harness/slack-export.ts";
-import { canMount, IDS, type Id, ThreeServers } from "../harness/three-servers.ts";
+import { canMount, IDS, ThreeServers } from "../harness/three-servers.ts";
 import { until } from "../harness/until.ts";
 
 const SLOW = { timeout: 400_000 };
@@ -44,7 +44,7 @@ async function scene(hasSmallDisks = false) {
 test("an import is killed and loses its leader, and so does the export", SLOW, async () => {
   const { three, ann, stored, begin } = await scene();
   const killLeader = async () => {
-    const id = (await askStatus(three.grpc(1), { timeoutMs: 30_000 })).leaderId as Id;
+    const id = await three.leader();
     await three.servers[id].kill();
     return id;
   };
@@ -85,7 +85,11 @@ test.skipIf(!canMount)(
         () => true,
         () => false,
       );
-    await until(async () => !(await takesWrites()), "the servers to notice");
+    await until(async () => {
+      const { members } = await askStatus(three.grpc(1), { timeoutMs: 30_000 });
+      return members.every(({ storage }) => storage?.diskLow);
+    }, "the servers to notice");
+    expect(await takesWrites()).toBe(false);
     first.child.kill("SIGCONT");
     expect(await first.ended).not.toBe(0);
     expect(first.output).toMatch(/disk.*goes on from here/);

@@ -4,7 +4,7 @@ import { askStatus } from "@parley/command/cluster-client";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parley } from "../../../tests/harness/command.ts";
 import { DevCluster, isDead } from "../../../tests/harness/dev-cluster.ts";
-import { leaderSeenBy } from "../../../tests/harness/status.ts";
+import { leaderOf, leaderSeenBy } from "../../../tests/harness/status.ts";
 import { until } from "../../../tests/harness/until.ts";
 
 const PATIENT = { timeout: 180_000 };
@@ -25,7 +25,7 @@ describe("parley dev", () => {
       expect(cluster.nodes.map(({ id }) => id)).toEqual([1, 2, 3]);
       expect(cluster.pids.some(isDead)).toBe(false);
 
-      const leader = await leaderSeenBy(cluster.node(1).grpc);
+      const leader = await leaderOf(cluster, true);
       const other = cluster.node(leader === 1 ? 2 : 1);
       expect(await cluster.control("kill", leader)).toMatchObject({
         ok: true,
@@ -80,7 +80,7 @@ describe("parley dev", () => {
     PATIENT,
     async () => {
       await cluster.launch("--nodes", "3");
-      const leader = await leaderSeenBy(cluster.node(1).grpc);
+      const leader = await leaderOf(cluster, true);
       const [cut, other] = [cluster.node(leader), cluster.node(leader === 1 ? 2 : 1)];
       const seenByCut = () => askStatus(cut.grpc, { timeoutMs: 5_000 });
       expect(await cluster.control("cut-off", leader)).toMatchObject({
@@ -94,10 +94,10 @@ describe("parley dev", () => {
       // It still answers clients, and says that it has no majority.
       await until(async () => (await seenByCut()).leaderId === 0, "it gives up");
       expect(cluster.node(leader).pid).toBe(cut.pid);
-      expect(await cluster.control("status")).toMatchObject({
-        ok: true,
-        leader: await leaderSeenBy(other.grpc),
-      });
+      const others = [1, 2, 3].filter((id) => id !== leader);
+      await expect
+        .poll(() => cluster.control("status"))
+        .toMatchObject({ ok: true, leader: expect.toBeOneOf(others) });
       expect(await cluster.control("heal", leader)).toMatchObject({ ok: true, cut_off: "none" });
       await until(async () => {
         const [one, all] = [await seenByCut(), await askStatus(other.grpc, { timeoutMs: 5_000 })];

@@ -93,7 +93,8 @@ describe.skipIf(!HAS_SWIFT || !existsSync("/usr/bin/age"))("a bucket", () => {
     swift.fault = undefined;
     await until(() => count("backed up to") >= 4, "four backups");
     expect(await status()).toMatch(/last backup .* ago · one every 2 s\nnode/);
-    await server.stop();
+    // An upload that outlived the server would change the list below.
+    await server.stop(60_000);
     const bucket = await openBucket(to, access());
     await expect.poll(drafts).not.toContain("nightly");
     await expect.poll(() => bucket.list("")).toHaveLength(2);

@@ -133,7 +133,7 @@ test("P1: every put that resolved is there after kill -9, and the dead owner's l
       const item = { clientMessageId: "k" + n, clusterId: "c", accountId: 7, roomId: 1, body: "b" + n,
         replyToSeq: 0, queuedAtMs: 0 };
       await store.put(item);
-      process.stdout.write("k" + n + "\\n");
+      await new Promise((written) => process.stdout.write("k" + n + "\\n", written));
     }`;
   const child = spawn(process.execPath, ["--input-type=module", "-e", script, path], {
     stdio: ["ignore", "pipe", "inherit"],

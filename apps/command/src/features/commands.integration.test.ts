@@ -390,10 +390,10 @@ describe("a piped chat", () => {
     expect(code).toBe(0);
     expect(stdout).toMatch(/Signed in as eve/);
     expect(stdout).toMatch(
-      /#1 eve: first\n[\s\S]*#2 eve: second\n[\s\S]*#3 eve \(to #1 eve: first\): an answer/,
+      /#1 eve: first( {2}sent)?\n[\s\S]*#2 eve: second( {2}sent)?\n[\s\S]*#3 eve \(to #1 eve: first\): an answer/,
     );
     expect(stdout).toMatch(/There is no \/nonsense/);
-    expect([...stdout.matchAll(/#1 eve: first\n/g)]).toHaveLength(1);
+    expect([...stdout.matchAll(/#1 eve: first( {2}sent)?\n/g)]).toHaveLength(1);
   });
 });
 

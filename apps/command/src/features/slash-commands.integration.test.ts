@@ -79,7 +79,7 @@ async function annAndBob() {
   const shows = (pattern: RegExp) =>
     until(() => lines.some((line) => pattern.test(line)), `${pattern}, in ${lines.join(" / ")}`);
   chat.enter("/join lobby");
-  await until(() => chat.open.id === lobby, "the lobby is open");
+  await until(() => /\/join lobby\n.*no messages yet/s.test(lines.join("\n")), "its history");
   return { owner, ann, bob, attic, lobby, chat, lines, shows };
 }
 

@@ -105,7 +105,7 @@ it("P6: without a majority a change is refused soon, and not made later", {
   await says(talk, /#1 fay: hello, gus/);
   talk.type("/create lobby");
   talk.type("hello");
-  await says(talk, /#1 fay: hello\n/);
+  await says(talk, /#1 fay: hello( {2}sent)?\n/);
   for (const node of [2, 3]) await cluster.control("kill", node);
   // A request in flight to a dying node may have been executed, so it can't be refused quickly.
   await says(talk, /-- read-only/);

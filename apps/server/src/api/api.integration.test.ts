@@ -1,5 +1,5 @@
 // The HTTP API against a real server, with the manual's own examples and an outside validator.
-import { execFile } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import type { ParleyClient } from "@parley/client";
@@ -58,13 +58,16 @@ test("the manual's examples work", async () => {
   const examples = [...page.matchAll(/^```sh\n(.*?)^```/gms)].map(([, script = ""]) => script);
   const env = { ...process.env, PARLEY: server.http, TOKEN: token, ROOM: `${roomId}` };
   const answers: string[] = [];
-  for (const script of examples) {
-    // The stream never ends by itself.
-    const bounded = script.replace(/(.*\/v1\/events.*)/, "$1 --max-time 2 || [ $? = 28 ]");
-    answers.push((await promisify(execFile)("sh", ["-ec", bounded], { env })).stdout);
-  }
-  expect(answers.join()).not.toContain('"error"');
-  expect(answers.at(-1)).toContain("Disk full");
+  // The last one is a stream, which never ends by itself.
+  const streaming = examples.pop();
+  for (const script of examples)
+    answers.push((await promisify(execFile)("sh", ["-ec", script], { env })).stdout);
+  const stream = spawn("sh", ["-c", `exec ${streaming}`], { env });
+  onTestFinished(() => void stream.kill());
+  let events = "";
+  stream.stdout.on("data", (text) => (events += text));
+  await expect.poll(() => events).toContain("Disk full");
+  expect(answers.join() + events).not.toContain('"error"');
   expect(await history()).toMatchObject([
     { body: "Hello" },
     { card: { sections: [{ framed: true }] } },

@@ -38,9 +38,11 @@ describe("the system calls of an appending process", () => {
 
   test("folders that were made are durable before the first acknowledgement", async ({ skip }) => {
     skip(missing !== undefined, missing);
-    const [beforeAck] = (await trace(1, 1, join(directory.path, "a/b/n1.db"))).split("ack ");
-    expect(beforeAck).toContain(`<${directory.path}>)`);
-    expect(beforeAck).toMatch(/fsync\(\d+<.*\/a>/);
+    const traced = await trace(1, 1, join(directory.path, "a/b/n1.db"));
+    const beforeAck = parseTrace(traced.slice(0, traced.indexOf('"ack ')));
+    const synced = beforeAck.filter(({ call }) => call === "fsync").map(({ args }) => args);
+    for (const folder of [directory.path, join(directory.path, "a")])
+      expect(synced.join()).toContain(`<${folder}>`);
   });
 
   test("P1: every acknowledgement leaves after one write, which is written through", async ({
