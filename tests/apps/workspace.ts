@@ -14,7 +14,6 @@ export async function signedUp(servers: readonly string[], username: string) {
   const client = new ParleyClient({ servers, transport: grpcTransport() });
   await client.start();
   await client.register({ username, password: PASSWORD });
-  // A new cluster raises it a moment after it has a leader.
   return client;
 }
 
@@ -68,7 +67,8 @@ export async function ephemeralsOf(client: ParleyClient): Promise<Ephemeral[]> {
   onTestFinished(client.onEphemeral((ephemeral) => seen.push(ephemeral)));
   const subscription = client.subscribe({ onItem: () => {} });
   onTestFinished(() => subscription.close());
-  await client.online();
+  // A call waits until the server has the subscription.
+  await client.call("listRooms", {});
   return seen;
 }
 
