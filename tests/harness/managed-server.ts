@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { ParleyProcess, parley, type Ran, type SpawnOptions } from "./command.ts";
 import { until } from "./until.ts";
 
-/** The last words of `join` and of `init`. */
-const DONE = /(may fail|can write)\.$|needs a token of its own/m;
+/** The last words of `join`, `init` and `set-address`. */
+const DONE = /(may fail|can write)\.$|needs a token of its own|with --peers\.$/m;
 
 export class ManagedServer {
   readonly dir = join(mkdtempSync(join(tmpdir(), "parley-managed-")), "data");

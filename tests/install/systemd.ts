@@ -63,6 +63,32 @@ async function upgradeAllAtOnce({ shell }: Lab): Promise<void> {
 }
 
 export function systemdTests(): void {
+  test("a service is reset, takes over a lone chat, gets a new address, and is restored", async (context) => {
+    const lab = await openLab(context, "moves", [2, 3]);
+    const { shell } = lab;
+    const MOVE = "docs/operating/move.md";
+    const SET_UP = "docs/operating/set-up.md";
+    for (const id of [2, 3]) {
+      await boot(lab, id);
+      await shell.run(on(id, `${printed(PAGE, "With apt")}parley cluster init`));
+    }
+    const reset = printed(SET_UP, "Undo init or join");
+    await shell.run(on(3, reset));
+    const [token = "", join = ""] = printed(MOVE, "Move to a new machine").split("\n");
+    await shell.run(on(3, join.replace("TOKEN", (await shell.run(on(2, token))).trim())));
+    await shell.run(on(2, reset));
+    for (const state of ["is-active", "is-enabled"])
+      expect(await shell.succeeds(on(2, `systemctl ${state} parley@1`))).toBe(false);
+
+    const ip = `nsenter --net=${lab.networkOf(3)} ip addr`;
+    await shell.run(`${ip} flush eth0; ${ip} add ${Machines.address(13)}/24 dev eth0`);
+    await shell.run(on(3, printed(MOVE, "Move a server to a new address")));
+    await shell.run(`${on(3, "cat /var/lib/parley/certs/ca.crt")} >ca.crt
+      curl -fsS --cacert ca.crt https://${Machines.address(13)}:8400/`);
+    const restore = `cd /root\n${printed(SET_UP, "Upgrade and repair")}`;
+    expect(await shell.run(on(3, restore))).toMatch(/goes back to.*Server 1 is running/s);
+  });
+
   test("the README's two commands make three services, which serve HTTPS and upgrade themselves", async (context) => {
     const lab = await openLab(context, "init", [1, 2, 3]);
     const { shell } = lab;

@@ -30,7 +30,7 @@ function lackOfThisNode() {
   if (isOlder(node, NEEDED)) {
     return `needs Node ${NEEDED} or newer, and this is ${node} on ${process.arch}`;
   }
-  if (!/^(server|dev|cluster (init|join))( |$)/.test(args.join(" "))) return undefined;
+  if (!/^(server|dev|cluster (init|join|set-address))( |$)/.test(args.join(" "))) return undefined;
   // A distribution's Node loads the system's SQLite, which `process.versions` does not show.
   const database = new (process.getBuiltinModule("node:sqlite").DatabaseSync)(":memory:");
   const { version } = database.prepare("SELECT sqlite_version() AS version").get();
@@ -101,7 +101,8 @@ function followsInstallation() {
   if (IS_CLONE || process.env.PARLEY_MANUAL_UPGRADE || process.platform === "win32") return false;
   if (args.includes("--help") || args.includes("-h")) return false;
   if (args.includes("--check")) return process.env.PARLEY_INSTALLATION !== undefined;
-  return args[0] === "server" || (args[0] === "cluster" && args.includes("--foreground"));
+  const runsHere = args.includes("--foreground") || args.includes("--trial");
+  return args[0] === "server" || (args[0] === "cluster" && runsHere);
 }
 
 /** The URL of the bundle in a copy of the package. */

@@ -170,7 +170,7 @@ describe("the command line", () => {
 
   it("--json and --server are everywhere in the chat's commands", async () => {
     const local =
-      /^(dev|server|certs|restore|backup-key|backups|completion)|(recover|init-pod|cluster init|cluster join)$/;
+      /^(dev|server|certs|restore|backup-key|backups|completion)|(recover|init-pod|cluster (init|join|set-address|reset))$/;
     for (const command of allOf(await buildProgram()).slice(1)) {
       const isNoun = command.options.length === 0 && command.commands.length > 0;
       if (isNoun || local.test(pathOf(command))) continue;

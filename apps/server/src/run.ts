@@ -13,23 +13,18 @@ import { Installation } from "./rollout/installation.ts";
 import { type PendingRestart, Rollout } from "./rollout/rollout.ts";
 import { ParleyServer, type ServerOptions } from "./server.ts";
 
-/** Runs until a signal or a fatal error ends the process. Only `parley dev` passes `more`. */
+/** Runs until a signal or a fatal error ends the process. `parley server` passes no `more`. */
 export async function runServer(flags: ServerFlags, more: Partial<ServerOptions> = {}) {
   writePrivately();
   let config = configOf(flags);
   let self = selfIn(config, flags);
   const logger = createLogger(config.logLevel, { node: self.id });
   for (const warning of config.warnings) logger.warn({ event: "configuration" }, warning);
-  const { statefulSet: name } = config;
-  const pod = name
-    ? new (await import("./kubernetes/pod.ts")).Pod({ name, self, logger })
-    : undefined;
-  const upkeep =
-    config.isManaged && flags.config !== undefined
-      ? new (await import("./managed/upkeep.ts")).Upkeep(flags.config, self, logger)
-      : undefined;
+  const pod = await podOf({ config, self, logger });
+  const upkeep = more.isTrial ? undefined : await upkeepOf(flags, { config, self, logger });
   await upkeep?.renew(config.join);
-  const sources = [upkeep?.settings, installationOf(flags)].filter((one) => one !== undefined);
+  const installation = more.isTrial ? undefined : installationOf(flags);
+  const sources = [upkeep?.settings, installation].filter((one) => one !== undefined);
   const watch = watchProcess(logger);
   const onFatal = (error: unknown) => watch.onFatal(withAdvice(error, flags, config, self));
   let server: ParleyServer | undefined;
@@ -86,6 +81,18 @@ export async function runServer(flags: ServerFlags, more: Partial<ServerOptions>
       await new Promise<never>(() => {});
     }
   }
+}
+
+type Own = Pick<ServerOptions, "config" | "self" | "logger">;
+
+async function podOf({ config, self, logger }: Own): Promise<Pod | undefined> {
+  if (!config.statefulSet) return undefined;
+  return new (await import("./kubernetes/pod.ts")).Pod({ name: config.statefulSet, self, logger });
+}
+
+async function upkeepOf(flags: ServerFlags, own: Own): Promise<Upkeep | undefined> {
+  if (!own.config.isManaged || flags.config === undefined) return undefined;
+  return new (await import("./managed/upkeep.ts")).Upkeep(flags.config, own.self, own.logger);
 }
 
 /** Undefined in a clone and in a container, which are not upgraded while they run. */

@@ -3,7 +3,7 @@
 
 import { refuseUnfinishedRestore } from "@parley/backup/unfinished-restore";
 import { filesBucket, probeBucket } from "@parley/bucket";
-import type { Contact, DependencyKind } from "@parley/chat";
+import type { BucketPort, Contact, DependencyKind } from "@parley/chat";
 import { type PeerTransport, RareWarnings, type RolloutPort } from "@parley/cluster";
 import type { ClusterConfig, ServerNode } from "@parley/config";
 import { LOOPBACK, Networks, sharedSettings } from "@parley/config";
@@ -57,6 +57,8 @@ export interface ServerOptions {
   readonly rollout?: RolloutPort | undefined;
   /** Wraps the links to peers. */
   readonly around?: ((own: PeerTransport) => PeerTransport) | undefined;
+  /** Of `init --trial`. It never restarts by itself, and is as closed on loopback as beyond it. */
+  readonly isTrial?: boolean | undefined;
   /** See NodeConfig. */
   readonly isFirstStart?: boolean | undefined;
 }
@@ -259,20 +261,16 @@ export class ParleyServer {
     const store = self.isWitness
       ? new WitnessStore(logStore)
       : new SqliteChatStore({ dbPath: self.dbPath, owner: logStore });
-    const warnings = new RareWarnings(logger, systemClock);
     const smtp = this.#smtp;
-    const bucket =
-      config.files &&
-      filesBucket(config.files, (contact) => {
-        if (contact.problem) warnings.warn("files", { event: "files" }, contact.problem);
-        this.#recorder("bucket")(contact);
-      });
-    const isOpen = () => this.#listeners.reachesBeyondLoopback || isProxied(self);
+    const bucket = this.#createBucket();
+    const isOpen = () =>
+      this.#options.isTrial === true || this.#listeners.reachesBeyondLoopback || isProxied(self);
     return new ChatNode(
       {
         nodeId: self.id,
         version: VERSION,
         nodes: config.nodes,
+        knownPeers: this.#options.upkeep?.addresses.peers,
         join: config.join,
         isFirstStart,
         isWitness: self.isWitness,
@@ -306,6 +304,7 @@ export class ParleyServer {
           https: this.#door?.probe,
         },
         management: this.#management,
+        problems: () => this.#options.upkeep?.addresses.problems ?? [],
         publicUrl: this.#door?.origin,
         httpsCertificates: () => this.#door?.certificates() ?? [],
         sealingSecret,
@@ -320,6 +319,16 @@ export class ParleyServer {
         onFatal,
       },
     );
+  }
+
+  #createBucket(): BucketPort | undefined {
+    const { config, logger } = this.#options;
+    if (config.files === undefined) return undefined;
+    const warnings = new RareWarnings(logger, systemClock);
+    return filesBucket(config.files, (contact) => {
+      if (contact.problem) warnings.warn("files", { event: "files" }, contact.problem);
+      this.#recorder("bucket")(contact);
+    });
   }
 
   #createMetrics(): Metrics {

@@ -53,6 +53,8 @@ export interface ClusterConfig {
   readonly nodeId: number;
   /** The founding members. A node that joins lists itself or nobody. */
   readonly nodes: readonly ConfiguredNode[];
+  /** Where members were last seen. Like `nodes`, it overrides the addresses in the membership. */
+  readonly knownPeers?: readonly ConfiguredNode[] | undefined;
   /** Addresses of the cluster to join; empty for a founding member. */
   readonly join: readonly string[];
   /** This node has never run, so it need not listen for a cluster that misses it. */
@@ -72,6 +74,10 @@ export interface ClusterConfig {
   readonly stateVersion: number;
   /** What the application adds to the bootstrap record, if this node founds the cluster. */
   readonly recordFields?: Partial<BootstrapRecord>;
+}
+
+export function knownNodes({ nodes, knownPeers = [] }: ClusterConfig): ConfiguredNode[] {
+  return [...nodes, ...knownPeers];
 }
 
 /** What a joining server is told. With its own timing it might campaign between two heartbeats. */

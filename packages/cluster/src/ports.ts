@@ -247,6 +247,8 @@ export interface ClusterPorts<Result = LogPosition> {
   readonly onDiverged?: (verdict: Verdict) => void;
   /** Storage failed or an invariant broke: the process must end. Called at most once. */
   readonly onFatal: (error: unknown) => void;
+  /** What else is wrong with this server, as a few sentences without their last full stop. */
+  readonly problems?: (() => readonly string[]) | undefined;
 }
 
 /** The process's part in upgrades and other planned restarts. */

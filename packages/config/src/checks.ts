@@ -80,9 +80,14 @@ function checkPublicUrls(source: Source, file: ConfigFile): void {
 /** Without TLS, nothing listens beyond loopback unless the operator allows it (P10). */
 export function checkReach(source: Source, nodes: readonly ServerNode[]): void {
   nodes.forEach((node, at) => {
-    const key = isLoopback(node.host) ? "listen_host" : "host";
-    const host = key === "host" ? node.host : node.listenHost;
-    if (isLoopback(host)) return;
+    const hosts = {
+      host: node.host,
+      listen_host: node.listenHost,
+      https_listen_host: node.httpsListenHost ?? node.listenHost,
+    };
+    const open = Object.entries(hosts).find(([, host]) => !isLoopback(host));
+    if (open === undefined) return;
+    const [key, host] = open;
     source.problemAt(
       ["nodes", at, key],
       `${host} can be reached from other machines, but there are no TLS certificates; ` +

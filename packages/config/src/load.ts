@@ -45,6 +45,8 @@ export interface ServerNode extends ConfiguredNode {
   readonly host: string;
   /** Where this node itself listens, which may differ from the address that others dial. */
   readonly listenHost: string;
+  /** For the ports of the `https` section, if that is another address. */
+  readonly httpsListenHost?: string | undefined;
   readonly port: number;
   /** 0 = no HTTP. */
   readonly httpPort: number;
@@ -310,6 +312,7 @@ function parse(file: string, text: string, options: ParseOptions): ClusterConfig
       address: formatAddress(node),
       httpAddress: httpPort === 0 ? "" : httpAddress,
       listenHost: node.listen_host ?? node.host,
+      httpsListenHost: node.https_listen_host,
       port: node.port,
       httpPort,
       isWitness: node.role === "witness",

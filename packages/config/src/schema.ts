@@ -98,6 +98,9 @@ const node = v.pipe(
     listen_host: v.optional(
       about(listenHost, "The address to listen on, such as 0.0.0.0 behind a NAT.", "host"),
     ),
+    https_listen_host: v.optional(
+      about(listenHost, "The address for the two ports of the `https` section.", "listen_host"),
+    ),
   }),
 );
 

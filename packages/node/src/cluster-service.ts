@@ -342,9 +342,12 @@ export class ClusterService extends ManagementService {
         context.deadlineMs - ANSWER_MS,
         clock.monotonicMs() + LIMITS.requestTimeoutMsMax,
       );
-      const isWithdrawn =
-        operation.$case === "removeServer" && (await management?.withdraw(operation.value.id));
-      if (!isWithdrawn) await changes.carryOut(operation, { deadlineMs, signal: context.signal });
+      const steps =
+        operation.$case === "removeServer" && management !== undefined
+          ? await management.prepareRemoval(operation.value)
+          : [operation];
+      for (const step of steps)
+        await changes.carryOut(step, { deadlineMs, signal: context.signal });
       this.#audit(operator, "cluster.change", action, context);
     });
   }

@@ -1,7 +1,9 @@
 // The operator API of a cluster that manages itself: join tokens, certificates and shared settings.
 // This file decides who may call. The server does the work, since that needs keys and files.
+
 import { denied } from "@parley/chat";
 import { type CallContext, witnessError } from "@parley/chat/service";
+import type { Operation } from "@parley/cluster";
 import {
   CLIENT_FRAME_BOUNDS,
   CreateJoinTokenRequest,
@@ -11,6 +13,7 @@ import {
   JoinRequest,
   JoinResponse,
   ParleyError,
+  type RemoveServerRequest,
   RenewCertificateRequest,
   RenewCertificateResponse,
   RevokeJoinTokensRequest,
@@ -29,8 +32,8 @@ export interface ManagementPort {
     nodeId: number,
     request: RenewCertificateRequest,
   ): Promise<RenewCertificateResponse>;
-  /** True if the server had used a token, and was no member yet. */
-  withdraw(nodeId: number): Promise<boolean>;
+  /** The changes that remove a server. One that is no member yet is withdrawn, and needs none. */
+  prepareRemoval(request: RemoveServerRequest): Promise<Operation[]>;
   getSettings(): Promise<GetSettingsResponse>;
   setSettings(request: SetSettingsRequest): Promise<SetSettingsResponse>;
 }

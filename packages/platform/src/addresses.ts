@@ -27,6 +27,11 @@ export function isLoopback(host: string): boolean {
   return /^127\.\d{1,3}\.\d{1,3}\.\d{1,3}$/.test(name);
 }
 
+/** Whether it stands for all addresses of a machine. */
+export function isWildcard(host: string): boolean {
+  return host === "0.0.0.0" || host === "::";
+}
+
 /** People write `localhost` for either of its addresses. */
 export function isSameAddress(one: string, other: string): boolean {
   const plain = (text: string) =>

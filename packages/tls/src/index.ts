@@ -11,4 +11,4 @@ export {
 export { day, hasIssued, isEarly, mostLasting, parseCertificates, untimely } from "./chain.ts";
 export { expectNode, handshake, inspectNode } from "./inspect.ts";
 export { NodeTls } from "./node-tls.ts";
-export { CertificateError, ClockError } from "./reading.ts";
+export { CertificateError, ClockError, namesHost } from "./reading.ts";

@@ -87,11 +87,13 @@ export interface ExpectedOwner {
   readonly host: string;
 }
 
+export function namesHost(certificate: X509Certificate, host: string): boolean {
+  return (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined;
+}
+
 function hostWarning(certificate: X509Certificate, host: string): readonly string[] {
   // A joining server learns its host later.
-  if (host === "") return [];
-  const names = isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host);
-  if (names !== undefined) return [];
+  if (host === "" || namesHost(certificate, host)) return [];
   return [
     `the certificate does not name ${host}: clients that connect to that host will reject it`,
   ];

@@ -16,6 +16,7 @@ const VARIABLES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       "The token for operators' commands, such as the one in `operator.token` beside a node's data.",
     "PARLEY_CA PARLEY_CERT PARLEY_KEY": "The paths for `--ca`, `--cert` and `--key`.",
     XDG_STATE_HOME: "Sign-ins and unsent messages are kept under this folder.",
+    TMPDIR: "Where a trial restore, `cluster recover` and `cluster rejoin` keep their copies.",
     "NO_COLOR FORCE_COLOR TERM": "Whether output has colours.",
   },
   Servers: {

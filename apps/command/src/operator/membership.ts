@@ -1,4 +1,5 @@
 // Adding, changing and removing servers.
+
 import { setTimeout as delay } from "node:timers/promises";
 import { parseAddress } from "@parley/platform/addresses";
 import { attempt } from "@parley/platform/errors";
@@ -15,7 +16,8 @@ import { NoAnswerError } from "../framework/errors.ts";
 import { type Print, typed } from "../text/json.ts";
 import { printLines } from "../text/lines.ts";
 import { CatchUp } from "./catch-up-progress.ts";
-import { type Asked, asked, bestStatus, leaderStatus } from "./status.ts";
+import { toleranceOf } from "./fault-tolerance.ts";
+import { type Asked, asked, bestStatus, leaderStatus, routeTo } from "./status.ts";
 
 /** For each attempt. */
 const ATTEMPT_TIMEOUT_MS = 5_000;
@@ -191,11 +193,21 @@ function isForAnother({ reason }: ParleyError): boolean {
 
 /** The change is done, even if no server can report the new membership. */
 async function report(from: Asked, print: Print, what: string): Promise<void> {
-  const status = await bestStatus(from).catch(() => undefined);
+  const status = await statusOfMember(from).catch(() => undefined);
   print(
     typed("StatusResponse", status ?? {}),
     status === undefined ? what : `${what}: ${membersText(status)}`,
+    status?.removed === false && toleranceOf(status).sentence,
   );
+}
+
+/** A server that was just removed no longer hears from the others. */
+async function statusOfMember(from: Asked): Promise<StatusResponse> {
+  const status = await bestStatus(from);
+  if (!status.removed) return status;
+  const others = status.members.filter(({ id }) => id !== status.nodeId);
+  const servers = others.map((member) => routeTo(member, from.servers));
+  return await bestStatus({ ...from, servers }, ATTEMPT_TIMEOUT_MS).catch(() => status);
 }
 
 function namesOf(members: readonly Member[], role: MemberRole): string {

@@ -1,16 +1,19 @@
 // One command for each machine. What they run is loaded on demand.
+import { isIP } from "node:net";
 import {
   argument,
   type Commands,
   flag,
+  nodeNumber,
   option,
   plain,
   type Values,
 } from "@parley/command/framework";
 import { EPOCH_FLAGS } from "@parley/command/operating";
+import { formatAddress, isWildcard } from "@parley/platform/addresses";
 import { givenPath } from "@parley/platform/paths";
 import { UsageError } from "@parley/platform/usage-error";
-import { MACHINE_OPTIONS } from "./machine.ts";
+import { hostAndPort, hostWithOptionalPort, MACHINE_OPTIONS } from "./machine.ts";
 
 async function domainOf(text: string | undefined): Promise<string | undefined> {
   const domain = text && (await import("@parley/config")).domainIn(text);
@@ -29,6 +32,10 @@ const INIT = {
     "--restore <backup>",
     "begin with this backup, or the newest in a folder or bucket",
     givenPath,
+  ),
+  trial: flag(
+    "--trial",
+    "with --restore: serve a temporary copy on 127.0.0.1:7500, which sends nothing to the outside",
   ),
   sealingSecret: option(
     "--sealing-secret <file>",
@@ -52,23 +59,84 @@ const JOIN = {
   token: argument("<token>", "from `parley cluster init` or `parley cluster token`"),
   witness: flag("--witness", "vote, but store no messages and serve nobody"),
   replica: flag("--replica", "serve people, but never vote"),
+  replace: option("--replace <id>", "then remove that server, and take its vote", nodeNumber),
   ...MACHINE_OPTIONS,
 };
 export type JoinFlags = Values<typeof JOIN>;
+
+function announcedAddress(text: string): { host: string; port?: number } {
+  const address = hostWithOptionalPort(text);
+  const { host } = address;
+  // A last label of digits is a mistyped IPv4 address.
+  const isName = /^[\w.-]{1,253}$/.test(host) && !/(^|\.)\d+$/.test(host);
+  if ((isIP(host) !== 0 || isName) && !isWildcard(host) && !host.includes("%")) return address;
+  throw new UsageError(`"${text}" is not an address that other machines can call.`);
+}
+
+function peerList(text: string): { id: number; address: string }[] {
+  return text.split(",").map((entry) => {
+    const [, id, address] = /^n?(\d+)=(.+)$/.exec(entry.trim()) ?? [];
+    if (id === undefined || address === undefined)
+      throw new UsageError(`"${entry}" is not an id with an address, such as 2=10.0.0.2.`);
+    return { id: nodeNumber(id), address: formatAddress(hostAndPort(address)) };
+  });
+}
+
+const SET_ADDRESS = {
+  address: argument(
+    "[address]",
+    "the host or host:port where others reach it (default: this machine's)",
+    announcedAddress,
+  ),
+  peers: option("--peers <id=address,…>", "other members that have moved too", peerList),
+  data: MACHINE_OPTIONS.data,
+  listen: option("--listen <host:port>", "where it listens, if that changes too", hostAndPort),
+  listenHttps: MACHINE_OPTIONS.listenHttps,
+  foreground: MACHINE_OPTIONS.foreground,
+};
+export type SetAddressFlags = Values<typeof SET_ADDRESS>;
+
+const RESET = {
+  data: MACHINE_OPTIONS.data,
+  force: flag("--force", "proceed even if other members may still count on this server"),
+};
+export type ResetFlags = Values<typeof RESET>;
 
 export const commands: Commands = {
   "cluster init": plain({
     help: "set up and start the first server of a new cluster",
     takes: INIT,
-    run: async (flags) => (await import("./init.ts")).init(flags),
+    check({ trial, restore, domain }) {
+      if (trial && restore === undefined) throw new UsageError("--trial needs --restore BACKUP.");
+      if (trial && domain !== undefined) throw new UsageError("A trial takes no --domain.");
+    },
+    async run(flags) {
+      if (flags.trial) await (await import("./trial.ts")).runTrial(flags);
+      else await (await import("./init.ts")).init(flags);
+    },
   }),
 
   "cluster join": plain({
     help: "set up and start a further server, with a join token",
     takes: JOIN,
-    check({ witness, replica }) {
+    check({ witness, replica, replace }) {
+      // It becomes a member only once a vote is free, and so can't remove anybody before.
+      if (witness && replace !== undefined)
+        throw new UsageError("A witness takes no --replace. Join, then use `remove-server`.");
       if (witness && replica) throw new UsageError("Choose --witness or --replica, not both.");
     },
     run: async (flags) => (await import("./join.ts")).join(flags),
+  }),
+
+  "cluster set-address": plain({
+    help: "restart this machine's server at a new address, with a new certificate",
+    takes: SET_ADDRESS,
+    run: async (flags) => (await import("./set-address.ts")).setAddress(flags),
+  }),
+
+  "cluster reset": plain({
+    help: "undo `init` or `join` on this machine, and keep the server's files aside",
+    takes: RESET,
+    run: async (flags) => (await import("./reset.ts")).reset(flags),
   }),
 };

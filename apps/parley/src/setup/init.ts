@@ -1,20 +1,30 @@
 // `parley cluster init`: the first server. Each file is made only if it is missing, and the
 // configuration comes last. So running the command again finishes an interrupted run.
+
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { printLines } from "@parley/command/framework";
 import { toleranceOf } from "@parley/command/operating";
-import { httpsOrigin, nameOfNode, parseConfig, type ServerNode } from "@parley/config";
-import { collectSettings, NO_SETTINGS, ServerFolder, withDomain } from "@parley/config/managed";
+import { nameOfNode, parseConfig, type ServerNode } from "@parley/config";
+import {
+  collectSettings,
+  NO_SETTINGS,
+  type Place,
+  ServerFolder,
+  withDomain,
+} from "@parley/config/managed";
 import { OPERATOR_TOKEN_FILE, readSecret, setupTokenPath } from "@parley/config/secrets";
 import { formatAddress } from "@parley/platform/addresses";
 import { writePrivately } from "@parley/platform/files";
+import { ownAddresses } from "@parley/platform/own-addresses";
 import { UsageError } from "@parley/platform/usage-error";
 import { makeAuthority, newKey, publicKeyOf } from "@parley/tls/issue";
 import { certifyNode } from "@parley/tls/managed";
 import type { InitFlags } from "./commands.ts";
-import { checkEmpty, checkPorts, checkSamePlace, firstAddress, placeOf } from "./machine.ts";
+import { checkEmpty, checkPorts } from "./machine.ts";
+import { chatLink } from "./own-server.ts";
+import { checkSamePlace, listeningNotes, newPlace, privateAddressNotes } from "./place.ts";
 import { askStarted, checkService, currentStatus, start, stayIf } from "./service.ts";
 
 const AUTHORITY_DAYS = 20 * 365;
@@ -52,6 +62,8 @@ export async function init(flags: InitFlags): Promise<void> {
   const { sentence } = toleranceOf(await currentStatus(folder, flags.foreground));
   printLines([
     `Server 1 is running at ${self.address}.`,
+    isNew && flags.advertise === undefined && privateAddressNotes(self),
+    listeningNotes(self, folder.load().https !== undefined),
     ...(made ? welcome(folder, self, made.token, sentence) : [sentence]),
   ]);
   await stayIf(flags.foreground);
@@ -71,17 +83,23 @@ function isUnused(folder: ServerFolder): boolean {
 async function prepare(folder: ServerFolder, flags: InitFlags): Promise<void> {
   if (folder.has("key") && !folder.has("authorityKey"))
     throw new UsageError(
-      `${folder.path} has an unfinished \`parley cluster join\`. Run that again, or empty the folder.`,
+      `${folder.path} has an unfinished \`parley cluster join\`. Run that again, or \`parley cluster reset\`.`,
     );
   const given = flags.settings === undefined ? NO_SETTINGS : collectSettings(flags.settings);
   const settings = flags.domain === undefined ? given : withDomain(given, flags.domain);
-  const place = placeOf(flags, firstAddress);
+  const place = newPlace(flags, ownAddresses());
   const { https } = parseConfig(
     flags.settings ?? "--domain",
     `${settings.yaml}\njoin: [${JSON.stringify(formatAddress(place))}]`,
   );
-  await checkPorts(place, https ? [https.port, https.redirect_port] : []);
+  await checkPorts(place, https);
+  await makeSecrets(folder, place);
+  folder.writeSettings(settings);
+  folder.writeConfig({ id: 1, ...place, isWitness: false }, []);
+}
 
+/** The authority, the sealing secret, and the first server's certificate. */
+export async function makeSecrets(folder: ServerFolder, place: Place): Promise<void> {
   if (!folder.has("authority")) {
     const name = `parley-${randomBytes(4).toString("hex")}`;
     const { certificate, key } = await makeAuthority(name, { days: AUTHORITY_DAYS });
@@ -91,22 +109,17 @@ async function prepare(folder: ServerFolder, flags: InitFlags): Promise<void> {
   await folder.ensure("sealingSecret", () => `${randomBytes(32).toString("base64url")}\n`);
   const publicKey = publicKeyOf(await folder.ensure("key", newKey));
   folder.write("certificate", await certifyNode(folder, 1, [place.host], publicKey));
-  folder.writeSettings(settings);
-  folder.writeConfig({ id: 1, ...place, isWitness: false }, []);
 }
 
 function welcome(folder: ServerFolder, self: ServerNode, token: string, tolerance: string) {
   const { https } = folder.load();
-  const origin = https ? httpsOrigin(https) : `https://${self.httpAddress}`;
-  const setup = readSecret(setupTokenPath(self.dbPath));
   return [
     https
       ? `Point ${https.domain} and ${nameOfNode(https, 1)} at this machine. \`parley status\` shows when the certificate is there.`
       : `Browsers must trust ${folder.pathOf("authority")}, since there is no --domain.`,
     `Copy ${folder.pathOf("sealingSecret")} to a safe place. A restore needs it.`,
     "",
-    setup ? "Set up your team:" : "The chat is at:",
-    `  ${origin}/${setup ? `#setup=${setup}` : ""}`,
+    ...chatLink(folder, self),
     "",
     `${tolerance} To add one, run this on it:`,
     `  parley cluster join ${token}`,

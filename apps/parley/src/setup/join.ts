@@ -1,16 +1,17 @@
 // `parley cluster join`: every further server. Its key is made first, and the cluster knows a
 // repeated request by that key. So running the command again finishes an interrupted run.
 
-import { sign, X509Certificate } from "node:crypto";
-import { once } from "node:events";
+import { sign } from "node:crypto";
+import { isIPv6 } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
-import { connect, type DetailedPeerCertificate } from "node:tls";
 import { printLines } from "@parley/command/framework";
 import { askNode, toleranceOf } from "@parley/command/operating";
 import { nameOfNode, parseConfig } from "@parley/config";
 import { type JoinToken, parseJoinToken, pinOf, ServerFolder } from "@parley/config/managed";
-import { formatAddress, parseAddress } from "@parley/platform/addresses";
+import { formatAddress, isLoopback } from "@parley/platform/addresses";
+import { reasonOf } from "@parley/platform/errors";
 import { writePrivately } from "@parley/platform/files";
+import { ownAddresses } from "@parley/platform/own-addresses";
 import { UsageError } from "@parley/platform/usage-error";
 import {
   type JoinRequest,
@@ -20,8 +21,10 @@ import {
   type StatusResponse,
 } from "@parley/protocol";
 import { newKey, publicKeyOf } from "@parley/tls/issue";
+import { chainAt } from "./chain.ts";
 import type { JoinFlags } from "./commands.ts";
-import { checkEmpty, checkPorts, checkSamePlace, hold, placeOf } from "./machine.ts";
+import { checkEmpty, checkPorts, hold } from "./machine.ts";
+import { checkSamePlace, listeningNotes, newPlace } from "./place.ts";
 import { askOwn, checkService, currentStatus, logHint, start, stayIf } from "./service.ts";
 
 const {
@@ -30,7 +33,7 @@ const {
   MEMBER_ROLE_WITNESS: WITNESS,
 } = MemberRole;
 const ASK_MS_MAX = 15_000;
-const HANDSHAKE_MS_MAX = 5_000;
+const REMOVED_MS_MAX = 30_000;
 /** A server that has been added may need hours for a large chat, and is waited for. */
 const ADDED_MS_MAX = 90_000;
 
@@ -47,7 +50,7 @@ export async function join(flags: JoinFlags): Promise<void> {
     folder.has("authority") ? pinOf(folder.read("authority")) !== token.pin : folder.has("config")
   )
     throw new UsageError(
-      `${folder.path} has a server of another cluster. Nothing was changed. Choose another folder with --data.`,
+      `${folder.path} has a server of another cluster. Nothing was changed. If that one was a mistake, set it aside with \`parley cluster reset\`.`,
     );
   writePrivately();
   if (!folder.has("config")) await enrol(folder, token, flags);
@@ -58,12 +61,13 @@ export async function join(flags: JoinFlags): Promise<void> {
   } = folder.load();
   if (self === undefined) throw new UsageError(`${folder.pathOf("config")} names no node.`);
   checkSamePlace(flags, self);
+  if (flags.replace === self.id) throw new UsageError(`Server ${self.id} can't replace itself.`);
   await start(folder, self.id, flags.foreground);
   const request = {
     ...requestOf(folder, { ...flags, witness: self.isWitness }),
     address: self.address,
   };
-  const status = await untilSettled(
+  let status = await untilSettled(
     folder,
     [...new Set([...token.members, ...members])],
     request,
@@ -77,11 +81,15 @@ export async function join(flags: JoinFlags): Promise<void> {
   }
   if (status.removed)
     throw new UsageError(
-      `Server ${self.id} was removed. To join again, empty ${folder.path}, and use a new token.`,
+      `Server ${self.id} was removed. To join again, run \`parley cluster reset\`, and use a new token.`,
     );
+  if (flags.replace !== undefined) status = await removeReplaced(folder, flags.replace, flags);
   const needsName = https !== undefined && !self.isWitness;
   printLines([
     roleLine(self.id, status, request.role),
+    listeningNotes(self, needsName),
+    flags.replace !== undefined &&
+      `Server ${flags.replace} is removed. Remove its DNS records, and run \`parley cluster reset\` on its machine.`,
     needsName && `Point ${https.domain} and ${nameOfNode(https, self.id)} at this machine too.`,
     toleranceOf(status).sentence,
   ]);
@@ -101,8 +109,8 @@ function requestOf(folder: ServerFolder, { token, witness, replica }: JoinFlags)
 
 async function enrol(folder: ServerFolder, token: JoinToken, flags: JoinFlags): Promise<void> {
   const { authority, localAddress } = await meet(token);
-  const place = placeOf(flags, () => localAddress);
-  await checkPorts(place, []);
+  const place = newPlace(flags, ownAddresses(), lastingAddress(localAddress));
+  await checkPorts(place, undefined);
   await folder.ensure("key", newKey);
   const request = { ...requestOf(folder, flags), address: formatAddress(place) };
   // The member checks that it can connect here, before it uses up the token.
@@ -111,13 +119,17 @@ async function enrol(folder: ServerFolder, token: JoinToken, flags: JoinFlags): 
     () => new Promise((resolve) => listening.close(resolve)),
   );
   const { id, settings, authorityKey, sealingSecret, status } = reply;
+  if (flags.replace !== undefined && !status?.members.some((one) => one.id === flags.replace))
+    throw new UsageError(
+      `The cluster has no server ${flags.replace} to replace. Run this again with an id from \`parley status\`.`,
+    );
   const members =
     status?.members.filter((one) => one.id !== id).map(({ address }) => address) ?? [];
   const { https } = parseConfig(
     "the shared settings",
     `${settings?.yaml}\njoin: ${JSON.stringify(members)}`,
   );
-  await checkPorts(place, https ? [https.port, https.redirect_port] : []);
+  await checkPorts(place, https);
   folder.write("authority", authority);
   folder.write("certificate", reply.certificate);
   const isWitness = flags.witness;
@@ -127,6 +139,13 @@ async function enrol(folder: ServerFolder, token: JoinToken, flags: JoinFlags): 
   }
   if (settings !== undefined) folder.writeSettings(settings);
   folder.writeConfig({ id, ...place, isWitness }, members);
+}
+
+/** A connection over IPv6 may leave from an address that is replaced tomorrow. */
+function lastingAddress(address: string): string {
+  const usable = ownAddresses().usable.filter((one) => isIPv6(one));
+  if (!isIPv6(address) || isLoopback(address) || usable.includes(address)) return address;
+  return usable[0] ?? address;
 }
 
 /** Gets the authority's certificate from a member. The token's pin shows that it is right. */
@@ -147,29 +166,8 @@ async function meet({ members, pin }: JoinToken) {
     );
   throw new ParleyError(
     "SERVER_UNREACHABLE",
-    `No member answers at ${where}. Check that one runs, and that its firewall lets this machine reach that port.`,
+    `No member answers at ${where}. Check that one runs, and that its firewall lets this machine reach that port. A member behind NAT needs its outer address, from \`parley cluster set-address\`, and then a new token.`,
   );
-}
-
-async function chainAt(address: string) {
-  const socket = connect({
-    port: 0,
-    ...parseAddress(address),
-    ALPNProtocols: ["h2"],
-    rejectUnauthorized: false,
-  });
-  try {
-    await once(socket, "secureConnect", { signal: AbortSignal.timeout(HANDSHAKE_MS_MAX) });
-    const own: DetailedPeerCertificate = socket.getPeerCertificate(true);
-    return {
-      root: new X509Certificate((own.issuerCertificate ?? own).raw),
-      localAddress: socket.localAddress ?? "",
-    };
-  } catch {
-    return undefined;
-  } finally {
-    socket.on("error", () => {}).destroy();
-  }
 }
 
 /** The first member that can answer decides. */
@@ -223,6 +221,18 @@ async function untilSettled(
       untilMs = performance.now() + ADDED_MS_MAX;
   }
   return undefined;
+}
+
+/** Resolves with the status without that server, which an earlier run may have removed. */
+async function removeReplaced(folder: ServerFolder, id: number, { foreground }: JoinFlags) {
+  const untilMs = performance.now() + REMOVED_MS_MAX;
+  let reason = "";
+  for (; performance.now() < untilMs; await delay(250)) {
+    const status = await currentStatus(folder, foreground);
+    if (!status.members.some((one) => one.id === id)) return status;
+    reason = await askOwn(folder, "removeServer", { id, force: false }).then(() => "", reasonOf);
+  }
+  throw new Error(`This server has joined, but server ${id} is not removed yet. ${reason}`);
 }
 
 function roleLine(id: number, status: StatusResponse, wanted: MemberRole): string {

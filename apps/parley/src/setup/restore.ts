@@ -1,4 +1,5 @@
 // `parley cluster init --restore`: the first server begins with a backup.
+
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -10,6 +11,7 @@ import { decode, type ServerNode } from "@parley/config";
 import type { ServerFolder } from "@parley/config/managed";
 import { attempt } from "@parley/platform/errors";
 import { UsageError } from "@parley/platform/usage-error";
+import type { SharedSettings } from "@parley/protocol";
 import { unseal } from "@parley/server/records";
 import type { InitFlags } from "./commands.ts";
 import { askStarted } from "./service.ts";
@@ -23,7 +25,9 @@ export async function restoreInto(
   flags: InitFlags,
 ): Promise<boolean> {
   if (existsSync(self.dbPath) && remainsAt(self.dbPath) !== "interrupted") {
-    printLines(["This server has a chat already, so nothing was restored."]);
+    printLines([
+      "This server has a chat already, so nothing was restored. To try a backup beside it, add --trial.",
+    ]);
     return false;
   }
   const {
@@ -35,15 +39,14 @@ export async function restoreInto(
     dropOverdue,
   } = flags;
   if (sealingSecret !== undefined) folder.write("sealingSecret", `${secretIn(sealingSecret)}\n`);
-  const choices = { endSignIns, revokeTokens, dropOverdue, trial: false };
+  const choices = { endSignIns, revokeTokens, dropOverdue, trial: flags.trial };
   const warn = (warning: string) => printLines([`warning: ${warning}`], process.stderr);
   const { madeAtMs } = await restore(
     { from, identity, access: folder.load().backup, warn },
     [self],
     choices,
   );
-  const [settings, secret] = [restoredSettings(self), folder.read("sealingSecret").trim()];
-  if (settings && !flags.lostSealingSecret && !unseal(settings.id, secret, settings.stored)) {
+  if (restoredSettings(self) && !flags.lostSealingSecret && !settingsOfBackup(folder, self)) {
     const restored = readdirSync(folder.path).filter((name) =>
       name.startsWith(basename(self.dbPath)),
     );
@@ -56,6 +59,16 @@ export async function restoreInto(
     warn("If the old cluster had a sealing secret, codes from authenticator apps fail without it.");
   printLines(epochLines(madeAtMs, outstandingOf([self]), choices));
   return true;
+}
+
+/** Undefined if the restored chat has none, or the folder's sealing secret does not open them. */
+export function settingsOfBackup(
+  folder: ServerFolder,
+  self: ServerNode,
+): SharedSettings | undefined {
+  const record = restoredSettings(self);
+  const text = record && unseal(record.id, folder.read("sealingSecret").trim(), record.stored);
+  return text === undefined ? undefined : JSON.parse(text);
 }
 
 function secretIn(path: string): string {

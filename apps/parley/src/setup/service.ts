@@ -1,14 +1,17 @@
-// Starts a server that has been set up: as a systemd service, or in this process.
+// Starts and stops a server that has been set up: as a systemd service, or in this process.
+
 import { execFileSync } from "node:child_process";
-import { existsSync, globSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { isatty } from "node:tty";
 import { fileURLToPath } from "node:url";
 import { askNode, type Method, ownServerIn, type RequestTo } from "@parley/command/operating";
+import type { ServerNode } from "@parley/config";
 import type { ServerFolder } from "@parley/config/managed";
 import { reasonOf } from "@parley/platform/errors";
 import { UsageError } from "@parley/platform/usage-error";
 import type { StatusResponse } from "@parley/protocol";
+import { isRunning } from "@parley/server/running";
 
 const DEPLOY = new URL("../../../../deploy/systemd/", import.meta.url);
 const LAUNCHER = new URL("../../bin/parley.mjs", import.meta.url);
@@ -70,19 +73,51 @@ export async function start(
   id: number,
   isInForeground: boolean,
 ): Promise<void> {
-  if (isInForeground) {
-    if (isatty(1)) await (await import("@parley/server/logger")).logAsText();
-    const flags = { id, config: folder.pathOf("config"), witness: false, insecure: false };
-    void (await import("@parley/server/run")).runServer(flags);
-    return;
-  }
-  const [unit, setup] = [`parley@${id}.service`, fileURLToPath(new URL("setup.sh", DEPLOY))];
+  if (isInForeground) return await runHere(folder, id);
+  const unit = `parley@${id}.service`;
+  const setup = fileURLToPath(new URL("setup.sh", DEPLOY));
   mkdirSync(`${UNITS}/${unit}.d`, { recursive: true });
   writeFileSync(`${UNITS}/${unit}.d/folder.conf`, dropInOf(folder, id));
   run("chmod", "-R", "a+rX", `${UNITS}/${unit}.d`);
   run("sh", setup, ...(existsSync(PACKAGED_UNIT) ? ["--no-unit"] : []));
   run("chown", "-R", "parley:parley", folder.path);
   run("systemctl", "enable", "--now", "--quiet", unit);
+}
+
+/** Runs the server in this process. Resolves before it is ready. */
+export async function runHere(
+  folder: ServerFolder,
+  id: number,
+  options: { readonly isTrial?: boolean; readonly isFirstStart?: boolean } = {},
+): Promise<void> {
+  if (isatty(1)) await (await import("@parley/server/logger")).logAsText();
+  const flags = { id, config: folder.pathOf("config"), witness: false, insecure: false };
+  void (await import("@parley/server/run")).runServer(flags, options);
+}
+
+/** Those that `start` has made for this folder, and no other's. */
+function unitsOf(folder: ServerFolder): string[] {
+  const line = `ReadWritePaths=${quoted(folder.path)}\n`;
+  return globSync("parley@*.service.d/folder.conf", { cwd: UNITS })
+    .filter((path) => readFileSync(`${UNITS}/${path}`, "utf8").includes(line))
+    .map((path) => path.replace(".d/folder.conf", ""));
+}
+
+/** Throws if the server runs in another way than as a service. */
+export function stop(folder: ServerFolder, self: ServerNode): void {
+  for (const unit of unitsOf(folder)) run("systemctl", "stop", unit);
+  if (isRunning(self))
+    throw new UsageError(
+      `Server ${self.id} is still running. Nothing was changed. Stop it, and run this again.`,
+    );
+}
+
+export function removeService(folder: ServerFolder): void {
+  for (const unit of unitsOf(folder)) {
+    run("systemctl", "disable", "--now", "--quiet", unit);
+    rmSync(`${UNITS}/${unit}.d/folder.conf`);
+    run("systemctl", "daemon-reload");
+  }
 }
 
 /** Asks the server in the folder. */
@@ -93,7 +128,9 @@ export async function askOwn<M extends Method>(
 ): ReturnType<typeof askNode<M>> {
   const { address, token } = await ownServerIn(folder.path);
   if (token === undefined) throw new Error("it has not opened its folder");
-  const options = { token, tls: { ca: folder.read("authority") }, timeoutMs: 5_000 };
+  // Each of its certificates has this name, also one from before a move.
+  const tls = { ca: folder.read("authority"), serverName: "localhost" };
+  const options = { token, tls, timeoutMs: 5_000 };
   return await askNode(address, method, request, options);
 }
 

@@ -15,7 +15,9 @@ export function isProxied({ httpAddress }: ServerNode): boolean {
 
 export function reachesBeyondLoopback({ nodes }: ClusterConfig): boolean {
   return nodes.some(
-    (node) => !isLoopback(node.host) || !isLoopback(node.listenHost) || isProxied(node),
+    (node) =>
+      ![node.host, node.listenHost, node.httpsListenHost ?? node.host].every(isLoopback) ||
+      isProxied(node),
   );
 }
 

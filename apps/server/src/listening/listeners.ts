@@ -8,7 +8,13 @@ import { CERTS_FOLDER, defaultHttpPort } from "@parley/config/defaults";
 import { noteOperatorAddress } from "@parley/config/secrets";
 import { formatAddress, type HostPort, isLoopback, parseAddress } from "@parley/platform/addresses";
 import { codeOf, reasonOf } from "@parley/platform/errors";
-import { addressFromHere, ListenError, listedPeers, listenAddress } from "./listen-address.ts";
+import {
+  addressFromHere,
+  isThisMachine,
+  ListenError,
+  listedPeers,
+  listenAddress,
+} from "./listen-address.ts";
 
 interface Listener {
   listen(host: string, port: number): Promise<unknown>;
@@ -42,7 +48,7 @@ export class Listeners {
   }
 
   get reachesBeyondLoopback(): boolean {
-    return !isLoopback(this.#host);
+    return !isLoopback(this.#host) || !isLoopback(this.#parts.self.httpsListenHost ?? this.#host);
   }
 
   /** Listens where the configuration says. A server that has no address there only logs that. */
@@ -54,7 +60,12 @@ export class Listeners {
       return logger.info({ join, dbPath }, `asking ${join.join(", ")} where to listen`);
     }
     const host = await this.#addressFor(self.listenHost);
-    await this.#listenAt(host);
+    await this.#listenAt(host).catch(async (cause) => {
+      if (!config.isManaged || (await isThisMachine(host))) throw cause;
+      throw new ListenError(
+        `${host} is no longer on this machine; bring that address back, or run \`parley cluster set-address ADDRESS\``,
+      );
+    });
     if (isLoopback(self.host))
       noteOperatorAddress(self, { host: await addressFromHere(host), port });
     const tls = config.tls !== undefined;
@@ -146,7 +157,8 @@ export class Listeners {
     await this.#listenForMore(host);
   }
 
-  async #listenForMore(host: string): Promise<void> {
+  async #listenForMore(listenHost: string): Promise<void> {
+    const host = this.#parts.self.httpsListenHost ?? listenHost;
     for (const { what, port, listener } of this.#parts.more ?? [])
       await listenFor(what, listener, { host, port });
   }

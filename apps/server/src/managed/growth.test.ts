@@ -1,7 +1,7 @@
 import { Member, MemberRole, messageOf } from "@parley/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { nextChange } from "./growth.ts";
+import { nextChange, removalSteps } from "./growth.ts";
 import { type Joins, NO_JOINS, updated, withNewcomer, withoutTokens, withToken } from "./joins.ts";
 
 const {
@@ -43,6 +43,25 @@ function grown(roles: readonly MemberRole[], first = [VOTER]): string[] {
     }
   });
 }
+
+// Voters, a read replica, and a server that waits for its vote: running (w) or down (d).
+test.for([
+  ["vw", 1, false, "promoteServer removeServer"],
+  ["vw", 2, false, "removeServer"],
+  ["vr", 1, false, "removeServer"],
+  ["vd", 1, false, "removeServer"],
+  ["vvw", 1, false, "removeServer"],
+  ["vvvw", 1, false, "replaceServer"],
+  ["vvvw", 1, true, "removeServer"],
+] as const)("P8: from %s, removing %i with force %s is %s", ([roles, id, force, expected]) => {
+  const members = [...roles].map((role, at) => ({
+    ...member(at + 1, role === "v" ? VOTER : LEARNER),
+    healthy: role !== "d",
+  }));
+  const newcomer = { id: roles.length, address: "", role: roles.endsWith("r") ? LEARNER : VOTER };
+  const steps = removalSteps({ id, force }, [newcomer], { members, nonMembers: [] });
+  expect(steps.map(({ $case }) => $case).join(" ")).toBe(expected);
+});
 
 test("P6: votes are given in pairs, and one at once where the number is even", () => {
   expect(grown([VOTER, VOTER, VOTER, VOTER])).toEqual(["v", "vvv", "vvv", "vvvvv"]);

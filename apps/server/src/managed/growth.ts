@@ -1,7 +1,12 @@
 // Which change brings the admitted servers closer to their roles. Votes are given in pairs, because
 // an even number of voters survives no more faults than one fewer, and has more that can fail.
 import type { Operation } from "@parley/cluster";
-import { type Member, MemberRole, type StatusResponse } from "@parley/protocol";
+import {
+  type Member,
+  MemberRole,
+  type RemoveServerRequest,
+  type StatusResponse,
+} from "@parley/protocol";
 
 const {
   MEMBER_ROLE_LEARNER: LEARNER,
@@ -56,4 +61,23 @@ export function nextChange(newcomers: readonly Newcomer[], status: Status): Oper
   if (added === undefined) return undefined;
   const { id, address, role } = added;
   return { $case: "addServer", value: { id, address, learner: role !== WITNESS } };
+}
+
+/** A voter that is removed hands its vote to a server that waits for one. */
+export function removalSteps(
+  request: RemoveServerRequest,
+  newcomers: readonly Newcomer[],
+  status: Status,
+): Operation[] {
+  const removal: Operation = { $case: "removeServer", value: request };
+  const voters = status.members.filter(({ role }) => role !== LEARNER);
+  const successor = newcomers.find((one) => one.role === VOTER && waitsForVote(one, status));
+  if (successor === undefined || !voters.some(({ id }) => id === request.id)) return [removal];
+  // The only voter leads, and can leave only once another voter has taken over.
+  if (voters.length === 1)
+    return [{ $case: "promoteServer", value: { id: successor.id } }, removal];
+  if (request.force || voters.length % 2 === 0) return [removal];
+  return [
+    { $case: "replaceServer", value: { oldId: request.id, newId: successor.id, force: false } },
+  ];
 }

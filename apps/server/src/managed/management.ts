@@ -1,8 +1,10 @@
 // A data node of a cluster that `parley cluster init` has made. It admits servers by token, and
 // stores the shared settings. While it leads, it gives the admitted servers their roles.
+
 import { randomBytes } from "node:crypto";
 import { denied, ensure, invalid, STATE_VERSION_0_4_0 } from "@parley/chat";
 import { RecordKey } from "@parley/chat/cluster";
+import type { Operation } from "@parley/cluster";
 import type { ServerNode } from "@parley/config";
 import {
   formatJoinToken,
@@ -25,6 +27,7 @@ import {
   MemberRole,
   ParleyError,
   type Reason,
+  type RemoveServerRequest,
   type SetSettingsRequest,
   type SharedSettings,
 } from "@parley/protocol";
@@ -32,7 +35,7 @@ import { certifyNode } from "@parley/tls/managed";
 import { secretsOf } from "../access/given-secrets.ts";
 import { ownCertificate } from "../https/certificates.ts";
 import { SealedRecord } from "../records.ts";
-import { hasRole, nextChange, nextVoter, waitsForVote } from "./growth.ts";
+import { hasRole, nextChange, nextVoter, removalSteps, waitsForVote } from "./growth.ts";
 import {
   checkSignature,
   type Joins,
@@ -184,13 +187,14 @@ export class Management implements ManagementPort {
     return { certificate: await certifyNode(this.#folder, nodeId, [place.host], publicKey) };
   }
 
-  async withdraw(nodeId: number): Promise<boolean> {
+  async prepareRemoval(request: RemoveServerRequest): Promise<Operation[]> {
     const { host, joins } = this.#serving;
-    const hasId = ({ id }: { id: number }) => id === nodeId;
-    if (host.members.status().members.some(hasId) || !joins.value.newcomers.some(hasId))
-      return false;
-    await joins.change((before) => withoutNewcomer(before, nodeId));
-    return true;
+    const status = host.members.status();
+    const hasId = ({ id }: { id: number }) => id === request.id;
+    if (status.members.some(hasId) || !joins.value.newcomers.some(hasId))
+      return removalSteps(request, joins.value.newcomers, status);
+    await joins.change((before) => withoutNewcomer(before, request.id));
+    return [];
   }
 
   async getSettings() {

@@ -1,11 +1,14 @@
 // A managed server renews its own certificate when a third of its time is left. A data node signs
 // it itself, even after it has expired. A witness has no authority's key, and asks a member.
+
 import { X509Certificate } from "node:crypto";
 import { promisify } from "node:util";
 import type { ServerNode } from "@parley/config";
 import type { ServerFolder } from "@parley/config/managed";
+import { isWildcard } from "@parley/platform/addresses";
 import { attempt } from "@parley/platform/errors";
 import type { RenewCertificateRequest, RenewCertificateResponse } from "@parley/protocol";
+import { namesHost } from "@parley/tls";
 import { isDue } from "../https/certificates.ts";
 
 const ASK_MS_MAX = 10_000;
@@ -18,15 +21,23 @@ export async function renewIfDue(
 ): Promise<boolean> {
   // The start explains a file that can't be read.
   const present = attempt(() => new X509Certificate(folder.read("certificate")));
-  if (present === undefined || !isDue(present, Date.now())) return false;
+  if (present === undefined) return false;
+  const hosts = hostsToCertify(self);
+  if (!isDue(present, Date.now()) && hosts.every((host) => namesHost(present, host))) return false;
   const publicKey = present.publicKey.export({ type: "spki", format: "der" });
   const signed = folder.has("authorityKey")
-    ? (await import("@parley/tls/managed")).certifyNode(folder, self.id, [self.host], publicKey)
+    ? (await import("@parley/tls/managed")).certifyNode(folder, self.id, hosts, publicKey)
     : Promise.any(members.map((address) => ask(folder, address, { publicKey }))).catch(
         ({ errors }) => Promise.reject(errors[0] ?? new Error("it knows no member")),
       );
   folder.write("certificate", await signed);
   return true;
+}
+
+/** Commands on its machine call where it listens. Members certify only a witness's address. */
+function hostsToCertify({ host, listenHost, isWitness }: ServerNode): string[] {
+  const isCertifiable = /^[\w.:-]+$/.test(listenHost) && !isWildcard(listenHost);
+  return isCertifiable && !isWitness ? [host, listenHost] : [host];
 }
 
 async function ask(

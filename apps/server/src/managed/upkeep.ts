@@ -1,5 +1,6 @@
 // What a managed server does for itself while it runs: it renews its certificate, and restarts
 // when the shared settings have changed. One process has one, across those restarts.
+
 import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Replica } from "@parley/chat/service";
@@ -7,6 +8,7 @@ import type { Logger } from "@parley/cluster";
 import type { ClusterConfig, ServerNode } from "@parley/config";
 import { ServerFolder } from "@parley/config/managed";
 import { attempt, reasonOf } from "@parley/platform/errors";
+import { AddressWatch } from "./address-watch.ts";
 import { Management } from "./management.ts";
 import { renewIfDue } from "./renewal.ts";
 import { fingerprintOf, SettingsRollout, SHARED_SETTINGS } from "./rollout.ts";
@@ -16,6 +18,7 @@ const RENEWAL_LOOK_MS = 60 * 60 * 1_000;
 
 export class Upkeep {
   readonly settings: SettingsRollout;
+  readonly addresses: AddressWatch;
   readonly #folder: ServerFolder;
   readonly #self: ServerNode;
   readonly #logger: Logger;
@@ -32,6 +35,7 @@ export class Upkeep {
       logger,
       storedSettings: () => this.#management?.sharedSettings,
     });
+    this.addresses = new AddressWatch(this.#folder, self, logger);
   }
 
   /** For `status`, which shows where the nodes differ. */
@@ -63,14 +67,18 @@ export class Upkeep {
   async run(replica: Replica, signal: AbortSignal): Promise<never> {
     this.settings.onServing();
     let renewedAtMs = performance.now();
+    // It looks often at first: a witness that has moved must first be known at its new address.
+    let renewalPauseMs = LOOK_MS;
     for (;;) {
       await delay(LOOK_MS, undefined, { signal, ref: false });
       const nowMs = performance.now();
-      if (nowMs - renewedAtMs > RENEWAL_LOOK_MS) {
+      if (nowMs - renewedAtMs > renewalPauseMs) {
+        renewalPauseMs = Math.min(2 * renewalPauseMs, RENEWAL_LOOK_MS);
         renewedAtMs = nowMs;
         await this.renew(replica.status().members.map(({ address }) => address));
       }
       this.#noteMembers(replica);
+      this.addresses.look(replica.status().members);
     }
   }
 

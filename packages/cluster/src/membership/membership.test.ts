@@ -320,7 +320,7 @@ describe("a plan", () => {
         expect(plan(situation([], alone), { id: 2, force: true })).toMatchObject({
           error: {
             reason: "LAST_VOTER",
-            message: expect.stringMatching(/Add another server first/),
+            message: expect.stringMatching(/parley cluster promote/),
           },
         });
         expect(plan(situation([], oneWithChat), { id: 1, force: true })).toMatchObject({

@@ -1,10 +1,12 @@
 // One node, from its disk to its first served request. `start` tells that story from the top: open
 // the log, find the cluster, open the state, fetch it if it is lost (recovering-node.ts), and then
 // run (running-node.ts). Peers may call at any of these stages, so the greetings are here too.
+
 import { type EpochRecord, ParleyError, type PeerHello, Verdict } from "@parley/protocol";
 import { type ConfState, EMPTY_CONF_STATE } from "@parley/raft";
 import { Bootstrap } from "../bootstrap/bootstrap.ts";
 import type { ClusterConfig } from "../config.ts";
+import { knownNodes } from "../config.ts";
 import {
   divergedText,
   outOfTheCluster,
@@ -130,7 +132,7 @@ export class ClusterNode<Result extends LogPosition> {
     const cache = await this.#loadCache(disk.log, membership, appliedIndex);
     if (this.#isStopped) return;
     disk.state.restore();
-    this.#members = new Members(adoption, this.#config.nodes, membership, membershipIndex);
+    this.#members = new Members(adoption, knownNodes(this.#config), membership, membershipIndex);
     if (this.#members.standing === "removed") {
       throw new RemovedDisk(
         `Server ${self.nodeId} was removed from cluster ${record.clusterId}, and this is its data. To reuse the machine, ` +
@@ -189,7 +191,7 @@ export class ClusterNode<Result extends LogPosition> {
     const commit = Math.max(log.compactedIndex, Math.min(log.hardState.commit, log.lastIndex));
     const cache = await this.#loadCache(log, EMPTY_CONF_STATE, commit);
     // The table of servers was lost too. The founding members and whoever calls have to do.
-    this.#members = new Members(adoption, this.#config.nodes, genesis, 0);
+    this.#members = new Members(adoption, knownNodes(this.#config), genesis, 0);
     const parts = this.#parts({ members: this.#members, cache, integrity, applied: commit });
     this.#recovering = new RecoveringNode(parts);
     this.#receiver.consumer = this.#recovering;

@@ -224,9 +224,13 @@ function requireDispensable(
 ): void {
   const left = [...membership.voters.filter((voter) => voter !== raftId), ...instead];
   if (left.length === 0) {
+    const remedy =
+      membership.learners.length > 0
+        ? "First give another server a vote, with `parley cluster promote`."
+        : "Add another server first, or stop this one.";
     throw new ParleyError(
       "LAST_VOTER",
-      `Server ${id} is the last voter, and a cluster needs one. Add another server first, or stop this one.`,
+      `Server ${id} is the last voter, and a cluster needs one. ${remedy}`,
     );
   }
   const data = dataMembers(membership, left);

@@ -48,7 +48,7 @@ interface Needs {
   readonly clock: MonotonicClock;
   readonly time: Pick<ClusterClock, "wallMs" | "clockOf">;
   readonly logger: Logger;
-  readonly ports: Pick<ClusterPorts, "machine" | "store" | "rollout">;
+  readonly ports: Pick<ClusterPorts, "machine" | "store" | "rollout" | "problems">;
   readonly raft: RawNode;
   readonly driver: Pick<Driver, "ticker">;
   readonly cache: Pick<LogCache, "compactedIndex">;
@@ -103,9 +103,13 @@ export class Status {
 
   /** What is wrong with this node. Each is a sentence about it, without its full stop. */
   problems(): string[] {
-    const { integrity, stateCheck } = this.#node;
+    const { integrity, stateCheck, ports } = this.#node;
     const { problem } = integrity;
-    return [...(problem === undefined ? [] : [problem]), ...stateCheck.problems];
+    return [
+      ...(problem === undefined ? [] : [problem]),
+      ...stateCheck.problems,
+      ...(ports.problems?.() ?? []),
+    ];
   }
 
   /** Most doubts end within moments. One that lasts keeps the cluster waiting. */

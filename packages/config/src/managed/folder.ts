@@ -1,17 +1,20 @@
 // The folder of a managed server. It holds all that the server has: configuration, keys and chat.
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { replaceDurably } from "@parley/platform/files";
 import { UsageError } from "@parley/platform/usage-error";
 import type { SharedSettings } from "@parley/protocol";
+import { syncDirectoryOf } from "@parley/store/files";
 import { parseDocument, stringify } from "yaml";
 import { CA_FILE, CERTS_FOLDER, CONFIG_FILE, SETTINGS_FILE } from "../defaults.ts";
-import { type ClusterConfig, loadConfig } from "../load.ts";
+import { type ClusterConfig, loadConfig, parseConfig, type ServerNode } from "../load.ts";
 import { STORED_FILE, settingsDocument } from "./settings.ts";
 
 const FILES = {
   config: CONFIG_FILE,
   settings: SETTINGS_FILE,
+  addresses: "addresses.json",
   sealingSecret: "sealing.secret",
   authority: `${CERTS_FOLDER}/${CA_FILE}`,
   authorityKey: `${CERTS_FOLDER}/ca.key`,
@@ -20,16 +23,20 @@ const FILES = {
 } as const;
 type Name = keyof typeof FILES;
 
-/** What an interrupted setup leaves, and what a new file system has. */
-const LEFT_OVER = /^(certs|secrets|settings\.yaml|sealing\.secret|lost\+found|.*\.tmp)$/;
+/** What a new file system has, and what a reset has set aside. */
+const IGNORED = /^(lost\+found|reset-\d.*Z)$/;
+const UNFINISHED_RESET = "unfinished-reset";
+/** What an interrupted setup leaves. */
+const LEFT_OVER = /^(certs|secrets|settings\.yaml|sealing\.secret|.*\.tmp)$/;
 const NAMED_FILES = /secrets\/[\da-f]{16}/g;
 
-interface OwnNode {
-  readonly id: number;
-  readonly host: string;
-  readonly port: number;
-  readonly listenHost: string;
-  readonly isWitness: boolean;
+/** The server's address, and where it listens. */
+export type Place = Pick<ServerNode, "host" | "port" | "listenHost" | "httpsListenHost">;
+type OwnNode = Place & Pick<ServerNode, "id" | "isWitness">;
+
+function settingsOfPlace({ host, port, listenHost, httpsListenHost }: Place) {
+  const https = httpsListenHost !== undefined && { https_listen_host: httpsListenHost };
+  return { host, port, listen_host: listenHost, ...https };
 }
 
 export class ServerFolder {
@@ -63,9 +70,34 @@ export class ServerFolder {
 
   /** Something in it that no setup has made. */
   get foreignFile(): string | undefined {
-    return existsSync(this.path)
-      ? readdirSync(this.path).find((one) => !LEFT_OVER.test(one))
-      : undefined;
+    return this.#names.find((one) => !LEFT_OVER.test(one));
+  }
+
+  get isHalfReset(): boolean {
+    return this.#names.includes(UNFINISHED_RESET);
+  }
+
+  /**
+   * Moves all files into a new folder within this one, which may be a mount point. Returns that
+   * folder, or undefined if there are none. After an interruption, it goes on where it stopped.
+   */
+  setAside(): string | undefined {
+    if (this.#names.length === 0) return undefined;
+    const unfinished = join(this.path, UNFINISHED_RESET);
+    mkdirSync(unfinished, { recursive: true, mode: 0o700 });
+    const move = (name: string) => renameSync(join(this.path, name), join(unfinished, name));
+    // The configuration goes first, so that no server starts on half of its files.
+    if (this.has("config")) move(FILES.config);
+    syncDirectoryOf(unfinished);
+    for (const name of this.#names) if (name !== UNFINISHED_RESET) move(name);
+    const aside = join(this.path, `reset-${new Date().toISOString().replaceAll(":", "")}`);
+    renameSync(unfinished, aside);
+    syncDirectoryOf(aside);
+    return aside;
+  }
+
+  get #names(): string[] {
+    return existsSync(this.path) ? readdirSync(this.path).filter((one) => !IGNORED.test(one)) : [];
   }
 
   load(): ClusterConfig {
@@ -73,11 +105,11 @@ export class ServerFolder {
   }
 
   /** The last step of a setup. `members` is empty on the first server. */
-  writeConfig({ listenHost, isWitness, ...node }: OwnNode, members: readonly string[]): void {
+  writeConfig({ id, isWitness, ...place }: OwnNode, members: readonly string[]): void {
     const role = isWitness && { role: "witness" };
     const config = {
       managed: true,
-      nodes: [{ ...node, listen_host: listenHost, db_path: "parley.db", ...role }],
+      nodes: [{ id, ...settingsOfPlace(place), db_path: "parley.db", ...role }],
       ...(members.length > 0 && { join: members }),
       tls: { cert: FILES.certificate, key: FILES.key },
       ...(!isWitness && { sealing_secret_file: FILES.sealingSecret }),
@@ -93,6 +125,16 @@ export class ServerFolder {
     if (members.length > 0) document.set("join", members);
     else document.delete("join");
     this.write("config", document.toString());
+  }
+
+  writePlace(place: Place): void {
+    const document = parseDocument(this.read("config"));
+    for (const [key, value] of Object.entries(settingsOfPlace(place)))
+      document.setIn(["nodes", 0, key], value);
+    const text = document.toString();
+    // This throws for a host that the server would refuse.
+    parseConfig(this.pathOf("config"), text);
+    this.write("config", text);
   }
 
   get settings(): SharedSettings {

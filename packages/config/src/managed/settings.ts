@@ -83,6 +83,12 @@ export function witnessSettings({ yaml }: SharedSettings): SharedSettings {
   return { yaml: kept.length === 0 ? "" : stringify(Object.fromEntries(kept)), files: [] };
 }
 
+export function withoutSections(settings: SharedSettings, names: string[]): SharedSettings {
+  const document = settingsDocument(settings.yaml);
+  for (const name of names) if (document.has(name)) document.delete(name);
+  return { ...settings, yaml: textOf(document) };
+}
+
 export function sectionsOf(yaml: string): Set<string> {
   const { contents } = settingsDocument(yaml);
   return new Set(isMap(contents) ? contents.items.map(({ key }) => String(key)) : []);

@@ -9,6 +9,8 @@ import { ownSuffixes, syncDirectoryOf } from "../files.ts";
 import type { SurvivingLog } from "../log/survey.ts";
 import { applyAll, checkUnlocked, entriesBetween, withStoppedDisk } from "./stopped-disk.ts";
 
+export { checkUnlocked };
+
 export interface LostMessage {
   readonly sentAtMs: number;
   /** A room's name, or the usernames of a conversation's members. */

@@ -1,0 +1,23 @@
+// The server that a folder has.
+import { httpsOrigin, type ServerNode } from "@parley/config";
+import type { ServerFolder } from "@parley/config/managed";
+import { readSecret, setupTokenPath } from "@parley/config/secrets";
+import { UsageError } from "@parley/platform/usage-error";
+
+export function serverIn(folder: ServerFolder): ServerNode {
+  const config = folder.has("config") ? folder.load() : undefined;
+  if (config?.isManaged && config.nodes[0] !== undefined) return config.nodes[0];
+  throw new UsageError(
+    `${folder.path} has no server of \`parley cluster init\` or \`join\`, or only root can read it. Check --data, or use sudo.`,
+  );
+}
+
+/** It has the setup token for as long as the chat has no owner. */
+export function chatLink(folder: ServerFolder, self: ServerNode): string[] {
+  const { https } = folder.load();
+  const origin = https ? httpsOrigin(https) : `https://${self.httpAddress}`;
+  const setup = readSecret(setupTokenPath(self.dbPath));
+  return setup
+    ? ["Set up your team:", `  ${origin}/#setup=${setup}`]
+    : ["The chat is at:", `  ${origin}/`];
+}

@@ -1,0 +1,130 @@
+// `parley cluster set-address`: restarts a server at another address. The server then renews its
+// certificate, and the members learn the address from its calls. Each step can be repeated.
+
+import { X509Certificate } from "node:crypto";
+import { isIP } from "node:net";
+import { setTimeout as delay } from "node:timers/promises";
+import { printLines } from "@parley/command/framework";
+import { toleranceOf } from "@parley/command/operating";
+import { nameOfNode, type ServerNode } from "@parley/config";
+import { KnownAddresses, type Place, ServerFolder } from "@parley/config/managed";
+import { formatAddress, isLoopback, isSameAddress } from "@parley/platform/addresses";
+import { ExitCode } from "@parley/platform/exit-codes";
+import { writePrivately } from "@parley/platform/files";
+import { ownAddresses } from "@parley/platform/own-addresses";
+import { UsageError } from "@parley/platform/usage-error";
+import type { StatusResponse } from "@parley/protocol";
+import { isRunning } from "@parley/server/running";
+import { namesHost } from "@parley/tls";
+import { chainAt } from "./chain.ts";
+import type { SetAddressFlags } from "./commands.ts";
+import { checkPort, checkPorts } from "./machine.ts";
+import { chatLink, serverIn } from "./own-server.ts";
+import { listeningNotes, movedPlace, presentHost } from "./place.ts";
+import { askStarted, checkService, logHint, start, stayIf, stop } from "./service.ts";
+
+const CONTACT_MS_MAX = 15_000;
+
+export async function setAddress(flags: SetAddressFlags): Promise<void> {
+  const folder = new ServerFolder(flags.data);
+  const old = serverIn(folder);
+  if (!flags.foreground) checkService(folder);
+  const own = ownAddresses();
+  const wasOwn = new KnownAddresses(folder).ownHost === old.host;
+  const address = flags.address ?? { host: presentHost(old, wasOwn, own) };
+  const place = movedPlace(old, address, flags, own);
+  await checkMove(folder, old, place, flags);
+
+  writePrivately();
+  stop(folder, old);
+  const known = new KnownAddresses(folder);
+  known.notePeers(flags.peers?.filter(({ id }) => id !== old.id) ?? []);
+  known.noteOwnHost(own.has(place.host) ? place.host : "");
+  folder.writePlace(place);
+  await start(folder, old.id, flags.foreground);
+
+  const self = serverIn(folder);
+  const status = await untilInContact(folder, self, flags.foreground);
+  const problem = problemOf(folder, self, status, flags.foreground);
+  if (problem !== undefined) {
+    printLines([`parley: ${problem}`], process.stderr);
+    process.exitCode = ExitCode.failure;
+  } else printLines([...movedLines(folder, old, self), toleranceOf(status).sentence]);
+  await stayIf(flags.foreground);
+}
+
+/** Before the server is stopped. */
+async function checkMove(folder: ServerFolder, old: ServerNode, to: Place, flags: SetAddressFlags) {
+  const { https, join } = folder.load();
+  const address = formatAddress(to);
+  const peers = flags.peers?.filter(({ id }) => id !== old.id).map((one) => one.address) ?? join;
+  if (peers.some((one) => isSameAddress(one, address)))
+    throw new UsageError(
+      `Another member has the address ${address}. Nothing was changed. If that one has moved too, say so with --peers.`,
+    );
+  if (isRunning(old)) {
+    // It still holds its own ports, so for those only the addresses can be tried.
+    for (const host of [to.listenHost, to.httpsListenHost ?? to.listenHost])
+      await checkPort(host, 0);
+    if (to.port !== old.port) await checkPorts(to, undefined);
+    return;
+  }
+  await checkPorts(to, https);
+  // Two copies of one server could each vote in the same election (P9).
+  const answer = await chainAt(old.address);
+  if (answer?.own.subject === new X509Certificate(folder.read("certificate")).subject)
+    throw new UsageError(
+      `Server ${old.id} still runs at ${old.address}, and this folder is a copy. Nothing was changed. Stop that server for good, and copy its folder again.`,
+    );
+}
+
+function isCertified(folder: ServerFolder, { host }: ServerNode): boolean {
+  return namesHost(new X509Certificate(folder.read("certificate")), host);
+}
+
+/** A member counts as healthy only once it has called the new address. */
+async function untilInContact(folder: ServerFolder, self: ServerNode, isInForeground: boolean) {
+  let status = await askStarted(folder, "status", {}, isInForeground);
+  const untilMs = performance.now() + CONTACT_MS_MAX;
+  while (performance.now() < untilMs && !status.removed) {
+    const areAllReady = status.members.every(({ healthy, ready }) => healthy && ready);
+    if (status.hasQuorum && areAllReady && isCertified(folder, self)) break;
+    await delay(250);
+    status = await askStarted(folder, "status", {}, isInForeground);
+  }
+  return status;
+}
+
+function problemOf(
+  folder: ServerFolder,
+  self: ServerNode,
+  { members, hasQuorum, removed }: StatusResponse,
+  isInForeground: boolean,
+): string | undefined {
+  const runs = `Server ${self.id} now runs at ${self.address}`;
+  if (removed) return `${runs}, but was removed. Run \`parley cluster reset\`, and join again.`;
+  const silent = members.filter(({ healthy }) => !healthy);
+  if (silent.length > 0 && (!hasQuorum || silent.length === members.length - 1)) {
+    const names = silent.map(({ id, address }) => `n${id} at ${address}`).join(", ");
+    return `${runs}, but has no contact with ${names}. Check the address, and that port ${self.port} is open both ways. Name members that have moved too with --peers.`;
+  }
+  if (!hasQuorum) return `${runs}, but has no leader yet. ${logHint(isInForeground)}`;
+  if (isCertified(folder, self)) return undefined;
+  return `${runs}, but has no certificate for it yet. ${logHint(isInForeground)}`;
+}
+
+function movedLines(folder: ServerFolder, old: ServerNode, self: ServerNode) {
+  const { https } = folder.load();
+  const isBehindNat = isIP(self.host) !== 0 && !ownAddresses().has(self.host);
+  return [
+    `Server ${self.id} is now at ${self.address}, and has a certificate for it.`,
+    isBehindNat && `${self.host} is not on this machine, so a NAT must forward its ports here.`,
+    listeningNotes(self, https !== undefined),
+    isLoopback(old.listenHost) &&
+      !isLoopback(self.listenHost) &&
+      "warning: Other machines can now reach it. If the chat has no owner yet, register at once.",
+    https !== undefined &&
+      `Check that ${https.domain} and ${nameOfNode(https, self.id)} lead to this machine, and remove the records of an old address.`,
+    !self.isWitness && chatLink(folder, self),
+  ];
+}

@@ -1,0 +1,66 @@
+// `parley cluster init --restore --trial`: serves a backup from a temporary folder, beside any live
+// server. Its data keeps it from sending anything. It has no service, and leaves out the
+// `https` section, whose ports are the live server's.
+
+import { checkRestoredFiles } from "@parley/backup/restore";
+import { makeTrialFolder } from "@parley/backup/trial-folder";
+import { printLines } from "@parley/command/framework";
+import { bucketLines } from "@parley/command/operating";
+import { DATA_FOLDER } from "@parley/config/defaults";
+import {
+  collectSettings,
+  NO_SETTINGS,
+  ServerFolder,
+  withoutSections,
+} from "@parley/config/managed";
+import { reasonOf } from "@parley/platform/errors";
+import { writePrivately } from "@parley/platform/files";
+import { ownAddresses } from "@parley/platform/own-addresses";
+import type { InitFlags } from "./commands.ts";
+import { makeSecrets } from "./init.ts";
+import { checkPorts } from "./machine.ts";
+import { serverIn } from "./own-server.ts";
+import { newPlace } from "./place.ts";
+import { restoreInto, settingsOfBackup } from "./restore.ts";
+import { currentStatus, runHere, stayIf } from "./service.ts";
+
+const LISTEN = { host: "127.0.0.1", port: 7500 };
+
+export async function runTrial(flags: InitFlags): Promise<void> {
+  const named = new ServerFolder(flags.data);
+  const live = named.has("config") ? named : undefined;
+  const place = newPlace({ ...flags, listen: flags.listen ?? LISTEN }, ownAddresses());
+  await checkPorts(place, undefined);
+  writePrivately();
+  const parent = live || flags.data === DATA_FOLDER ? undefined : named.path;
+  const folder = new ServerFolder(makeTrialFolder(live?.path, parent));
+
+  // Until the backup is open, these settings say how to reach its bucket.
+  const given = flags.settings === undefined ? undefined : collectSettings(flags.settings);
+  await makeSecrets(folder, place);
+  folder.writeSettings(given ?? live?.settings ?? NO_SETTINGS);
+  folder.writeConfig({ id: 1, ...place, isWitness: false }, []);
+  const liveSecret = live?.has("sealingSecret") && { sealingSecret: live.pathOf("sealingSecret") };
+  await restoreInto(
+    folder,
+    serverIn(folder),
+    flags.sealingSecret ? flags : { ...flags, ...liveSecret },
+  );
+  const settings = settingsOfBackup(folder, serverIn(folder)) ?? given ?? NO_SETTINGS;
+  folder.writeSettings(withoutSections(settings, ["https", "backup"]));
+
+  const self = serverIn(folder);
+  const files = await checkRestoredFiles([self], folder.load().files).then(bucketLines, (cause) => [
+    `warning: The files in the bucket were not checked: ${reasonOf(cause)}`,
+  ]);
+  await runHere(folder, self.id, { isTrial: true, isFirstStart: true });
+  const { hasQuorum } = await currentStatus(folder, true);
+  if (!hasQuorum) throw new Error("The trial has not started. Its log is above.");
+  printLines([
+    files,
+    `The trial is at https://${self.httpAddress}/. Browsers warn of its certificate.`,
+    `Commands reach it with --server ${self.address} --ca ${folder.pathOf("authority")}`,
+    "Ctrl-C ends the trial, and deletes its copy of the chat.",
+  ]);
+  await stayIf(true);
+}

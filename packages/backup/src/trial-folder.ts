@@ -1,0 +1,36 @@
+// The folder of a trial restore. It holds the whole chat, so it ends with its process.
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, statfsSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { UsageError } from "@parley/platform/usage-error";
+import { removeAfterDeath } from "@parley/store";
+
+const MIB = 1024 * 1024;
+/** What a trial leaves free on a live server's disk. */
+const RESERVE_BYTES = 256 * MIB;
+
+/** `live` is the folder of this machine's server, if it has one. */
+export function makeTrialFolder(live: string | undefined, parent = temporaryFolder()): string {
+  mkdirSync(parent, { recursive: true });
+  if (live !== undefined) checkRoom(parent, live);
+  const folder = mkdtempSync(join(parent, "parley-trial-"));
+  removeAfterDeath(folder);
+  return folder;
+}
+
+/** /tmp is often kept in memory. */
+function temporaryFolder(): string {
+  return !process.env.TMPDIR && existsSync("/var/tmp") ? "/var/tmp" : tmpdir();
+}
+
+/** The live server's files stand for the backup's size, which is known only once it is read. */
+function checkRoom(parent: string, live: string): void {
+  if (statSync(parent).dev !== statSync(live).dev) return;
+  const sizeOf = (name: string) => statSync(join(live, name), { throwIfNoEntry: false })?.size ?? 0;
+  const needed = readdirSync(live).reduce((sum, name) => sum + sizeOf(name), RESERVE_BYTES);
+  const { bavail, bsize } = statfsSync(parent);
+  if (bavail * bsize >= needed) return;
+  throw new UsageError(
+    `A trial could fill the live server's disk. It needs ${Math.ceil(needed / MIB)} MiB free in ${parent}. Set TMPDIR to a folder on another disk.`,
+  );
+}
