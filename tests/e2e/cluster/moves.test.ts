@@ -93,6 +93,7 @@ describe.skipIf(await whyNoMachines())("moves", { timeout: 300_000 }, () => {
         "1=fd00::1,2=fd00::2,3=fd00::3",
       );
     });
+    expect(await moves[1]).not.toContain("#setup=");
     for (const said of await Promise.all(moves))
       expect(said).toMatch(/IPv6 and IPv4.*Any 1 machine/s);
     expect(await two.ask("verify")).toMatchObject({ code: 0 });

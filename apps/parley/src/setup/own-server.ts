@@ -12,11 +12,11 @@ export function serverIn(folder: ServerFolder): ServerNode {
   );
 }
 
-/** It has the setup token for as long as the chat has no owner. */
+/** While the chat has no owner, the first server's link has the setup token. No other's counts. */
 export function chatLink(folder: ServerFolder, self: ServerNode): string[] {
   const { https } = folder.load();
   const origin = https ? httpsOrigin(https) : `https://${self.httpAddress}`;
-  const setup = readSecret(setupTokenPath(self.dbPath));
+  const setup = self.id === 1 && readSecret(setupTokenPath(self.dbPath));
   return setup
     ? ["Set up your team:", `  ${origin}/#setup=${setup}`]
     : ["The chat is at:", `  ${origin}/`];

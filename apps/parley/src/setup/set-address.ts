@@ -24,6 +24,8 @@ import { listeningNotes, movedPlace, presentHost } from "./place.ts";
 import { askStarted, checkService, logHint, start, stayIf, stop } from "./service.ts";
 
 const CONTACT_MS_MAX = 15_000;
+/** For so long, a frame that was sent to the old address may be on its way. */
+const IN_FLIGHT_MS = 500;
 
 export async function setAddress(flags: SetAddressFlags): Promise<void> {
   const folder = new ServerFolder(flags.data);
@@ -82,13 +84,21 @@ function isCertified(folder: ServerFolder, { host }: ServerNode): boolean {
   return namesHost(new X509Certificate(folder.read("certificate")), host);
 }
 
-/** A member counts as healthy only once it has called the new address. */
+/**
+ * Waits for the members to call the new address. One may first have called the old one, which it
+ * gives up when this server's link to it opens. So only what it sends after that counts.
+ */
 async function untilInContact(folder: ServerFolder, self: ServerNode, isInForeground: boolean) {
   let status = await askStarted(folder, "status", {}, isInForeground);
   const untilMs = performance.now() + CONTACT_MS_MAX;
+  let linkedAtMs: number | undefined;
   while (performance.now() < untilMs && !status.removed) {
     const areAllReady = status.members.every(({ healthy, ready }) => healthy && ready);
-    if (status.hasQuorum && areAllReady && isCertified(folder, self)) break;
+    const nowMs = performance.now();
+    linkedAtMs = areAllReady ? (linkedAtMs ?? nowMs) : undefined;
+    const heardAtMs = nowMs - Math.max(...status.members.map((one) => one.lastContactMs));
+    const haveAllCalled = linkedAtMs !== undefined && heardAtMs > linkedAtMs + IN_FLIGHT_MS;
+    if (status.hasQuorum && haveAllCalled && isCertified(folder, self)) break;
     await delay(250);
     status = await askStarted(folder, "status", {}, isInForeground);
   }
