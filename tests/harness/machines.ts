@@ -102,6 +102,12 @@ export class Machines {
     await this.#in(from, "route", "del", "blackhole", `${Machines.address(to)}/32`);
   }
 
+  /** Closes a TCP port of `to` for calls from `from`, or opens it again. Calls back still work. */
+  async port(from: number, to: number, port: number, state: "open" | "closed"): Promise<void> {
+    const calls = ["to", Machines.address(to), "ipproto", "tcp", "dport", `${port}`];
+    await this.#in(from, "rule", state === "closed" ? "add" : "del", ...calls, "prohibit");
+  }
+
   /** Keeps a machine's Ethernet address. Unplugged, it is then as silent as a distant one. */
   async remember(at: number, number: number): Promise<void> {
     const [{ address }] = JSON.parse(await this.#in(number, "-j", "link", "show", "eth0"));

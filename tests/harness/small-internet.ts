@@ -21,7 +21,7 @@ const AT_AUTHORITY = Machines.address(AUTHORITY);
 export const DIRECTORY = `https://${AT_AUTHORITY}:14000/dir`;
 const PROGRAMS = ["pebble", "pebble-challtestsrv", "certutil", "curl"];
 const WITH_DNS =
-  'mount --bind "$0/resolv.conf" /etc/resolv.conf && mount --bind "$0/nsswitch.conf" /etc/nsswitch.conf && exec "$@"';
+  'for file in resolv.conf nsswitch.conf hosts; do mount --bind "$0/$file" /etc/$file || exit; done; exec "$@"';
 
 /** Undefined if one can be made here. */
 export async function whyNoInternet(): Promise<string | undefined> {
@@ -53,6 +53,7 @@ export class SmallInternet {
 
   async #open(numbers: readonly number[]): Promise<void> {
     this.save("resolv.conf", `nameserver ${AT_AUTHORITY}\n`);
+    this.save("hosts", "127.0.0.1 localhost\n");
     this.save("nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n");
     const unused = ["http01", "https01", "tlsalpn01", "defaultIPv4", "defaultIPv6"];
     this.start(AUTHORITY, ["pebble-challtestsrv", "-dns01=:53", ...unused.map((it) => `-${it}=`)]);

@@ -6,6 +6,7 @@ import {
   checkFolder,
   type Destination,
   Folder,
+  isOnOwnDisk,
   nameOf,
   openDestination,
   originNameOf,
@@ -29,7 +30,7 @@ import type { BackupSource } from "@parley/node";
 import type { ChatJobHost, JobFactory } from "@parley/node/jobs";
 import { checkSomeFiles } from "@parley/node/jobs";
 import { reasonOf } from "@parley/platform/errors";
-import type { BackupHead } from "@parley/protocol";
+import type { BackupHead, BackupReport } from "@parley/protocol";
 
 /** A bucket's requests time out by themselves, well before this many timeouts. */
 const STUCK_TIMEOUTS = 5;
@@ -53,10 +54,18 @@ class BackupJob implements ScheduledJob {
   readonly #logger: Logger;
   readonly #host: ChatJobHost;
   #hasSeenVersions = false;
+  #isOnOwnDisk = false;
 
   constructor(config: BackupConfig, dbPath: string, host: ChatJobHost) {
     this.intervalMs = config.every * 1_000;
-    this.board = host.backups.board;
+    const { board } = host.backups;
+    this.board = {
+      members: () => board.members(),
+      announce: (report) => {
+        const withPlace: BackupReport = { ...report, onOwnDisk: this.#isOnOwnDisk };
+        board.announce(withPlace);
+      },
+    };
     this.stuck = {
       afterMs: STUCK_TIMEOUTS * config.timeout * 1_000,
       reason: `Writing to ${config.to} is stuck. Check the disk or mount, or raise backup.timeout.`,
@@ -134,6 +143,7 @@ class BackupJob implements ScheduledJob {
       },
     });
     if (place instanceof Folder && createsFolder) await place.create();
+    this.#isOnOwnDisk = place instanceof Folder && (await isOnOwnDisk(config.to, this.#dbPath));
     const { clusterId } = this.#source;
     const series = seriesIn(await place.list(prefixOf(clusterId)), this.#clock.wallMs());
     const own = series.find((one) => one.clusterId === clusterId);

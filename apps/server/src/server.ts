@@ -15,6 +15,7 @@ import { logStoreAt, preparePlace, SqliteChatStore, WitnessStore } from "@parley
 import { NodeTls } from "@parley/tls";
 import { announceSetup, isProxied, setupTokenFor } from "./access/first-owner.ts";
 import { secretsOf } from "./access/given-secrets.ts";
+import { sharedClusterProbe } from "./cluster-probe.ts";
 import { GrpcServer } from "./grpc/grpc-server.ts";
 import { type HttpParts, HttpServer } from "./http/http-server.ts";
 import { MemberOrigins } from "./http/member-origins.ts";
@@ -305,6 +306,7 @@ export class ParleyServer {
         },
         management: this.#management,
         problems: () => this.#options.upkeep?.addresses.problems ?? [],
+        probeCluster: sharedClusterProbe(),
         publicUrl: this.#door?.origin,
         httpsCertificates: () => this.#door?.certificates() ?? [],
         sealingSecret,

@@ -40,6 +40,12 @@ export async function checkFolder(
   return `backups go to this machine's own disk, into ${to}: ${doubt}`;
 }
 
+/** Whether the folder shares its file system with the server's data, or with the system. */
+export async function isOnOwnDisk(folder: string, dbPath: string): Promise<boolean> {
+  const [device, ...own] = await Promise.all([folder, dbPath, "/"].map(deviceOf));
+  return Number.isInteger(device) && own.includes(device);
+}
+
 function misreadingOf(written: string): string | undefined {
   // The way to say that a folder really has such a name.
   if (written.startsWith(".//")) return undefined;

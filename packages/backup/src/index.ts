@@ -14,5 +14,5 @@ export {
 export { checkBackup } from "./check.ts";
 export { type Destination, openDestination } from "./destination.ts";
 export { Folder } from "./folder.ts";
-export { checkFolder } from "./folder-checks.ts";
+export { checkFolder, isOnOwnDisk } from "./folder-checks.ts";
 export { readOrigin } from "./origin.ts";

@@ -4,6 +4,7 @@ import type {
   Account,
   AppFailure,
   AppReply,
+  ClusterReport,
   Command,
   Consistency,
   Dependency,
@@ -31,6 +32,8 @@ export interface AskedNode {
   readonly bucket: BucketPort | undefined;
   readonly secrets: Secrets;
   readonly dependencies: Dependencies | undefined;
+  /** Runs the checks of `parley cluster doctor` from this node. */
+  readonly checkCluster: (() => Promise<ClusterReport>) | undefined;
   /** By account. */
   readonly pendingUploads: CountMap<number>;
   readonly apps: Apps;

@@ -13,7 +13,7 @@ test("P11: a backup that is cancelled while it waits for its reader ends and fre
   const backup = streamBackup(
     source,
     snapshot as SnapshotHead,
-    "cluster",
+    { clusterId: "cluster", madeAtMs: 1 },
     clock,
     sink,
     reader.signal,

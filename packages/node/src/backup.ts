@@ -15,9 +15,11 @@ const POLL_MS = 5;
 
 export type SnapshotSource = ReplicatedLog["snapshotCache"];
 
-function headOf(snapshot: SnapshotHead, clusterId: string, clock: Clock): BackupHead {
-  const origin = { clusterId, revision: snapshot.index, madeAtMs: Math.floor(clock.wallMs()) };
-  return { ...snapshot, ...origin, formatVersion: FORMAT_VERSION };
+/** The time is taken before the snapshot is made, which may last for minutes. */
+export type BackupOrigin = Pick<BackupHead, "clusterId" | "madeAtMs" | "staleMs">;
+
+function headOf(snapshot: SnapshotHead, origin: BackupOrigin): BackupHead {
+  return { ...snapshot, ...origin, revision: snapshot.index, formatVersion: FORMAT_VERSION };
 }
 
 /** What a backup schedule needs of its node. */
@@ -51,12 +53,13 @@ export function backupSourceOf(log: ReplicatedLog): BackupSource {
     },
     revision: () => reads.readIndex(time.monotonicMs() + STALL_MS_MAX),
     async snapshot(save) {
+      const origin = { clusterId: view.now().clusterId, madeAtMs: Math.floor(time.wallMs()) };
       const deadlineMs = time.monotonicMs() + STALL_MS_MAX;
       await reads.waitApplied(await reads.readIndex(deadlineMs), deadlineMs);
       const snapshot = await snapshotCache.take(log.applied);
       snapshotCache.hold(snapshot);
       try {
-        return await save(headOf(snapshot, view.now().clusterId, time), piecesOf(snapshot));
+        return await save(headOf(snapshot, origin), piecesOf(snapshot));
       } finally {
         snapshotCache.release(snapshot);
       }
@@ -67,7 +70,7 @@ export function backupSourceOf(log: ReplicatedLog): BackupSource {
 export async function streamBackup(
   source: SnapshotSource,
   snapshot: SnapshotHead,
-  clusterId: string,
+  origin: BackupOrigin,
   clock: Clock,
   sink: FrameSink,
   signal: AbortSignal,
@@ -78,7 +81,7 @@ export async function streamBackup(
   };
   source.hold(snapshot);
   try {
-    send({ head: headOf(snapshot, clusterId, clock) });
+    send({ head: headOf(snapshot, origin) });
     for (let offset = 0; offset < snapshot.bytes && !signal.aborted; ) {
       await roomIn(sink, clock, signal);
       const length = Math.min(PIECE_BYTES, snapshot.bytes - offset);

@@ -50,7 +50,7 @@ import {
   TransferLeadershipResponse,
   WatchRequest,
 } from "@parley/protocol";
-import { type SnapshotSource, streamBackup } from "./backup.ts";
+import { type BackupOrigin, type SnapshotSource, streamBackup } from "./backup.ts";
 import { checkSomeFiles } from "./files/check.ts";
 import { Move } from "./files/move.ts";
 import { type ManagementPort, ManagementService } from "./management.ts";
@@ -140,10 +140,10 @@ export class ClusterService extends ManagementService {
         });
       }
       this.#backups.add(backup);
-      const { clusterId } = replica.view();
-      const snapshot = await snapshots.take(await this.#acknowledged(context));
+      const origin = await this.#catchUpForBackup(context);
+      const snapshot = await snapshots.take(replica.appliedRevision);
       this.#audit(operator, "cluster.backup", "", context);
-      await streamBackup(snapshots, snapshot, clusterId, clock, sink, backup.signal);
+      await streamBackup(snapshots, snapshot, origin, clock, sink, backup.signal);
     };
     const run = async () => {
       decode(BackupRequest, requestBytes);
@@ -157,11 +157,17 @@ export class ClusterService extends ManagementService {
     return { cancel: () => backup.abort() };
   }
 
-  /** Without a majority, what this node has is the most that can be saved. */
-  async #acknowledged(context: CallContext): Promise<number> {
+  /** Without a majority, what this node has is saved, and is dated by its last write (P16). */
+  async #catchUpForBackup(context: CallContext): Promise<BackupOrigin> {
     const { replica, clock } = this.#parts;
-    if (replica.view().hasQuorum) await becomeCurrent(replica, clock, context, "whole");
-    return replica.appliedRevision;
+    const { clusterId, hasQuorum } = replica.status();
+    const nowMs = Math.floor(clock.wallMs());
+    if (hasQuorum) {
+      await becomeCurrent(replica, clock, context, "whole");
+      return { clusterId, madeAtMs: nowMs };
+    }
+    const madeAtMs = Math.min(nowMs, replica.accessCache.time.dateMs);
+    return { clusterId, madeAtMs, staleMs: nowMs - madeAtMs };
   }
 
   /**
@@ -364,6 +370,11 @@ export class ClusterService extends ManagementService {
   }
 
   #status(): Uint8Array {
+    return StatusResponse.encode(this.currentStatus()).finish();
+  }
+
+  /** For the node's own use: it checks no caller. */
+  currentStatus(): StatusResponse {
     const { replica, chat } = this.#parts;
     const { bytes, bucketBytes, quotaBytes } = replica.accessCache.fileUse;
     const files =
@@ -377,13 +388,13 @@ export class ClusterService extends ManagementService {
         : undefined;
     const dependencies = this.#parts.dependencies?.list() ?? [];
     const httpsCertificates = this.#parts.httpsCertificates?.() ?? [];
-    return StatusResponse.encode({
+    return {
       ...replica.status(),
       files,
       dependencies,
       httpsCertificates,
       managed: this.#parts.management !== undefined,
-    }).finish();
+    };
   }
 }
 

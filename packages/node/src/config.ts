@@ -1,4 +1,5 @@
 // What a node is built from: its configuration, and the ports to the world outside.
+
 import type { NodeTuning } from "@parley/chat/config";
 import type {
   ChatStore,
@@ -8,7 +9,8 @@ import type {
   ServiceParts,
 } from "@parley/chat/service";
 import type { ClusterConfig, ClusterPorts } from "@parley/cluster";
-import type { HttpsCertificate } from "@parley/protocol";
+import type { HttpsCertificate, StatusResponse } from "@parley/protocol";
+import type { Probed } from "@parley/protocol/health";
 import type { Probes } from "./dependencies/monitor.ts";
 import type { ManagementPort } from "./management.ts";
 
@@ -38,4 +40,6 @@ export interface NodePorts
   readonly push?: PushPort | undefined;
   /** Of the bucket, the mail server and the identity provider. */
   readonly probes?: Probes;
+  /** Tries the cluster's names and ports, for the console. */
+  readonly probeCluster?: (status: StatusResponse) => Promise<Probed>;
 }

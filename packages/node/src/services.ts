@@ -1,9 +1,12 @@
 // A service answers callers. There is one for each gRPC service that is not for peers, and every
 // transport leads to the same two.
+
 import type { Dependencies } from "@parley/chat";
 import type { Replica } from "@parley/chat/service";
 import { ChatService } from "@parley/chat/service";
 import type { ReplicatedLog } from "@parley/cluster";
+import type { ClusterReport } from "@parley/protocol";
+import { reportOf } from "@parley/protocol/health";
 import { ClusterService } from "./cluster-service.ts";
 import type { NodeConfig, NodePorts } from "./config.ts";
 import { Operators } from "./operators.ts";
@@ -31,6 +34,10 @@ export function servicesOf(
     setupTokenHash,
     // The record describes the instance as founded. It may have been recovered or moved since.
     inviteOnlyByDefault: setupTokenHash.length > 0 || config.inviteOnlyByDefault,
+    async checkCluster(): Promise<ClusterReport> {
+      const probed = await ports.probeCluster?.(cluster.currentStatus());
+      return reportOf(cluster.currentStatus(), probed ?? {});
+    },
   });
   const { authentication } = chat;
   const cluster = new ClusterService({

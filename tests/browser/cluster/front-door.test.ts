@@ -200,7 +200,7 @@ describe("a chat under one name", { timeout: 1_200_000 }, () => {
       .poll(() => team.status(3), { timeout: 120_000 })
       .toMatch(/valid until.*Check that the leader can reach https/s);
     await Promise.all(team.data.map((n) => net.server(n).kill()));
-    expect(await net.server(4).restart()).toContain("Nobody can write");
+    expect(await net.server(4).restart()).toContain("If they are down, nobody can write");
     expect(await team.serial(4)).toBeDefined();
   });
 

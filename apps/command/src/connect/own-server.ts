@@ -10,6 +10,8 @@ export interface OwnServer {
   readonly id: number;
   readonly folder: string;
   readonly address: string;
+  /** The addresses of the other members, as it last knew them. */
+  readonly peers: readonly string[];
   readonly caFile: string;
   readonly token: string | undefined;
   readonly pair?: { readonly cert: Buffer; readonly key: Buffer };
@@ -30,6 +32,7 @@ export async function ownServerIn(path: string): Promise<OwnServer> {
     id: node.id,
     folder: folder.path,
     address: formatAddress({ host, port: node.port }),
+    peers: config.join,
     caFile: folder.pathOf("authority"),
     token: readSecret(join(folder.path, OPERATOR_TOKEN_FILE)),
   };

@@ -32,6 +32,8 @@ interface Row {
   readonly clusterId: string;
   readonly restoredFrom?: string | undefined;
   readonly madeAtMs: number;
+  /** Present if its server had no majority. Scheduled backups need one. */
+  readonly staleMs?: number | undefined;
   readonly revision: number;
   readonly bytes: number;
   /** Absent unless it was read. */
@@ -59,7 +61,10 @@ export async function listBackups(wanted: Wanted, flags: Flags): Promise<void> {
   ]);
   const problems = rows.flatMap(({ problem }) => problem ?? []);
   const print = await replyPrinter(flags.json);
-  print({ backups: rows }, tables, problems);
+  const stale =
+    rows[0]?.staleMs !== undefined &&
+    "Its server reached no majority, so it is dated by its last write, and may lack later ones.";
+  print({ backups: rows }, tables, stale, problems);
   if (problems.length > 0) process.exitCode = ExitCode.failure;
 }
 
@@ -69,8 +74,9 @@ function headingOf({ clusterId, restoredFrom }: Row): string {
 
 /** Only its content tells what a single backup is, so it is always read. */
 async function rowOf(source: Source, key: Decrypter | undefined): Promise<Row> {
-  const { clusterId, madeAtMs, revision, bytes } = await verifyRest(await openBackup(source, key));
-  return { location: source.location, clusterId, madeAtMs, revision, bytes, sound: true };
+  const head = await verifyRest(await openBackup(source, key));
+  const { clusterId, madeAtMs, staleMs, revision, bytes } = head;
+  return { location: source.location, clusterId, madeAtMs, staleMs, revision, bytes, sound: true };
 }
 
 async function rowsOf(shelf: Shelf, { warn }: Wanted, flags: Flags, key: Decrypter | undefined) {

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { BackupWriter, FORMAT_VERSION } from "@parley/backup/file";
-import { BackupHead, Member, MemberRole, messageOf } from "@parley/protocol";
+import { BackupHead, Member, MemberRole, messageOf, StatusResponse } from "@parley/protocol";
 import { Command } from "commander";
 import { expect, test } from "vitest";
 import { addCommands } from "../framework/catalog.ts";
@@ -21,11 +21,19 @@ test("a backup is made where it is asked for; of several servers by the follower
     member(5, { lag: 2 }),
   ];
   const all = members.map(({ address }) => address);
-  expect(backupSource(["tunnel:1"], { members, leaderId: 4 })).toBe("tunnel:1");
-  expect(backupSource(all, { members, leaderId: 4 })).toBe("n5:1");
-  expect(backupSource(all, { members: members.slice(0, 4), leaderId: 3 })).toBe("n4:1");
-  expect(backupSource(all, { members: [member(4)], leaderId: 4 })).toBe("n4:1");
-  expect(backupSource(all, { members: members.slice(0, 2), leaderId: 0 })).toBeUndefined();
+  const view = (fields: Partial<StatusResponse> = {}) =>
+    messageOf(StatusResponse, { members, leaderId: 4, hasQuorum: true, ...fields });
+  const ofAll = (fields: Partial<StatusResponse>) => backupSource(all, view(fields), undefined);
+  expect(ofAll({})).toBe("n5:1");
+  expect(ofAll({ members: members.slice(0, 4), leaderId: 3 })).toBe("n4:1");
+  expect(ofAll({ members: [member(4)] })).toBe("n4:1");
+  expect(ofAll({ members: members.slice(0, 2), leaderId: 0 })).toBeUndefined();
+
+  const cutOff = view({ nodeId: 3, hasQuorum: false });
+  expect(backupSource(["tunnel:1"], view(), view({ nodeId: 3 }))).toBe("tunnel:1");
+  expect(backupSource(["tunnel:1"], view(), cutOff)).toBe("n5:1");
+  expect(backupSource(["tunnel:1"], view(), undefined)).toBe("n5:1");
+  expect(backupSource(["tunnel:1"], cutOff, cutOff)).toBe("tunnel:1");
 });
 
 test("restore fills no folder when there is data in one of them", async () => {

@@ -1,4 +1,5 @@
 // Backing up, restoring and verifying the chat.
+
 import { setTimeout as delay } from "node:timers/promises";
 import type { ServiceError } from "@grpc/grpc-js";
 import { type BackupTarget, BackupWriter } from "@parley/backup/file";
@@ -8,12 +9,13 @@ import { writePrivately } from "@parley/platform/files";
 import { givenPath } from "@parley/platform/paths";
 import { UsageError } from "@parley/platform/usage-error";
 import {
+  type BackupHead,
   type BackupResponse,
   type Member,
-  MemberRole,
   ParleyError,
   type StatusResponse,
 } from "@parley/protocol";
+import { formatAge, hasChat, healthOf } from "@parley/protocol/health";
 import { askNode, connectTo, errorOf } from "../connect/cluster-client.ts";
 import { asOperator } from "../connect/kinds.ts";
 import { nodeNumber } from "../framework/arguments.ts";
@@ -31,7 +33,7 @@ import { printLines } from "../text/lines.ts";
 import { FileTarget, outputTarget } from "./backup-target.ts";
 import { EPOCH_FLAGS, epochLines } from "./epoch.ts";
 import { bucketLines, checkBucket } from "./files.ts";
-import { type Asked, asked, bestStatus, routeTo } from "./status.ts";
+import { type Asked, asked, bestStatus, routeTo, statusOfNamed } from "./status.ts";
 
 /** Nodes keep the state hash at multiples of this revision. */
 const HASH_INTERVAL = 256;
@@ -48,13 +50,16 @@ export const commands: Commands = {
     takes: { file: argument("<file>", "file to write (- for standard output)", givenPath) },
     async run({ file, ...flags }) {
       const from = asked(flags);
-      const status = await bestStatus(from);
-      const source = backupSource(from.servers, status);
+      const [status, named] = await Promise.all([bestStatus(from), statusOfNamed(from)]);
+      const source = backupSource(from.servers, status, named);
       if (source === undefined) throw new ParleyError("NOT_READY", "Can't reach any node.");
       const isPiped = file === "-";
       const target = isPiped ? outputTarget() : new FileTarget(file);
-      const { revision, bytes, clusterId, stateHash } = await fetchBackup(source, from, target);
-      const bucket = await checkBucket(from, status, false).catch(warnOfUnchecked);
+      const head = await fetchBackup(source, from, target);
+      const { revision, bytes, clusterId, stateHash, staleMs } = head;
+      if (staleMs !== undefined || !status.hasQuorum) warn(staleWarning(source, head));
+      const atSource = { ...from, servers: [source] };
+      const bucket = await checkBucket(atSource, status, false).catch(warnOfUnchecked);
       const line = flags.json
         ? (await loadJson())({
             file,
@@ -62,6 +67,7 @@ export const commands: Commands = {
             bytes,
             clusterId,
             stateHash,
+            ...(staleMs !== undefined && { staleMs }),
             ...(bucket && { bucket }),
           })
         : `${isPiped ? "standard output" : file}: everything up to revision ${revision}, ${bytes} bytes, from ${source}`;
@@ -198,21 +204,37 @@ function namesOf(nodes: readonly { readonly id: number }[]): string {
   return nodes.map(({ id }) => `n${id}`).join(", ");
 }
 
-function hasChat({ targetRole }: Member): boolean {
-  return targetRole !== MemberRole.MEMBER_ROLE_WITNESS;
+/** Releases before 0.5.0 don't say how old their data is. */
+function staleWarning(source: string, { madeAtMs, staleMs }: BackupHead): string {
+  const since =
+    staleMs === undefined
+      ? "it lost the majority"
+      : `${new Date(madeAtMs).toISOString()}, ${formatAge(staleMs)} ago`;
+  return `${source} reaches no majority, so this backup may lack all that was written since ${since}.`;
 }
 
-/** The one server named, or else a follower if possible, since it is less busy. */
+/**
+ * The one server named, unless it is down, out of space, or cut off from a majority that works.
+ * Otherwise a healthy member, and if possible a follower, since that is less busy.
+ */
 export function backupSource(
   servers: readonly string[],
-  { members, leaderId }: Pick<StatusResponse, "members" | "leaderId">,
+  status: StatusResponse,
+  named: StatusResponse | undefined,
 ): string | undefined {
-  const [named, ...others] = servers;
-  if (others.length === 0) return named;
-  const able = members.filter((member) => member.healthy && hasChat(member));
-  const followers = able.filter(({ id }) => id !== leaderId).sort((a, b) => a.lag - b.lag);
-  const source = followers[0] ?? able[0];
-  return source && routeTo(source, servers);
+  // Without a majority, only the newest data counts.
+  const isUnwell = (member: Member) =>
+    Number(status.hasQuorum && healthOf(member, status) !== "ok");
+  const leads = ({ id }: Member) => Number(id === status.leaderId);
+  const [best] = status.members
+    .filter((member) => hasChat(member) && member.healthy)
+    .sort((a, b) => isUnwell(a) - isUnwell(b) || leads(a) - leads(b) || a.lag - b.lag);
+  if (named !== undefined) {
+    const isFull = named.members.some(({ id, storage }) => id === named.nodeId && storage?.diskLow);
+    const hasBetter = status.hasQuorum && best !== undefined && best.id !== named.nodeId;
+    if (!hasBetter || (named.hasQuorum && !isFull)) return servers[0];
+  }
+  return best && routeTo(best, servers);
 }
 
 /** Leaves nothing behind if the backup is incomplete. */

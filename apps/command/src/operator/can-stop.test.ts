@@ -40,6 +40,7 @@ test.each<[Partial<Member>[], string]>([
   [[], "needs 1 of its 1 voters"],
   [[{}], "needs 2 of its 2 voters"],
   [[{}, { healthy: false }], "n3 is down"],
+  [[{ brokenLinkIds: [3] }, { brokenLinkIds: [2] }], "n2 has no link with n3"],
   [[{}, { ready: false }], "n3 is not ready yet"],
   [[{}, { lag: 5_000 }], "n3 is still catching up"],
   [[{}, { problems: ["its log is damaged"] }], "n3 has a problem"],

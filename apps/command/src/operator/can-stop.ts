@@ -1,15 +1,10 @@
 // `parley status --can-stop`: whether the chat goes on without one server.
-import { type Member, MemberRole, type StatusResponse } from "@parley/protocol";
 
-/** Older programs don't say whether they are ready. */
-const READY_SINCE = 22;
+import { type Member, MemberRole, type StatusResponse } from "@parley/protocol";
+import { isUnready, READY_SINCE, unlinkedPeersOf } from "@parley/protocol/health";
+
 /** A moment's worth at full load. */
 const LAG_MAX = 1_000;
-
-/** Whether it says that it has yet to catch up, or to get its vote, or is about to stop. */
-export function isUnready({ healthy, ready, stateVersion }: Member): boolean {
-  return healthy && !ready && stateVersion >= READY_SINCE;
-}
 
 /** A reporter that is too old to pass `ready` on leaves it false. The member's lag decides then. */
 export function withReadiness(member: Member, reporterVersion: number): Member {
@@ -18,10 +13,13 @@ export function withReadiness(member: Member, reporterVersion: number): Member {
 }
 
 /** Why the cluster can't count on this member now. */
-function unfitness(member: Member, leader: Member): string | undefined {
-  const { id, healthy, problems, term, lag, matchIndex } = member;
+function unfitness(member: Member, leader: Member, status: StatusResponse): string | undefined {
+  const { id, brokenLinkIds, problems, term, lag, matchIndex } = member;
   if (member.diverged || problems.length > 0) return `n${id} has a problem`;
-  if (!healthy) return `n${id} is down`;
+  if (!member.healthy) return `n${id} is ${brokenLinkIds.length > 0 ? "unreachable" : "down"}`;
+  const [peer] = unlinkedPeersOf(member, status);
+  if (peer !== undefined) return `n${id} has no link with n${peer.id}`;
+  if (member.storage?.diskLow) return `n${id} is out of disk space`;
   if (isUnready(member) || term === 0) return `n${id} is not ready yet`;
   const needsSnapshot = matchIndex < (leader.storage?.compactedIndex ?? 0);
   return lag > LAG_MAX || needsSnapshot ? `n${id} is still catching up` : undefined;
@@ -37,14 +35,14 @@ export function whyNotStop(status: StatusResponse, id: number): string | undefin
   const voters = members.filter(({ role }) => role !== MemberRole.MEMBER_ROLE_LEARNER);
   const needed = Math.floor(voters.length / 2) + 1;
   const others = voters.filter((member) => member.id !== id);
-  const fit = others.filter((member) => unfitness(member, leader) === undefined);
+  const fit = others.filter((member) => unfitness(member, leader, status) === undefined);
   const hasData = fit.some(({ role }) => role === MemberRole.MEMBER_ROLE_VOTER);
   if (fit.length >= needed && hasData) return undefined;
   const joining = members.filter(
     ({ role, targetRole }) => role === MemberRole.MEMBER_ROLE_LEARNER && targetRole !== role,
   );
   const reasons = [
-    ...others.flatMap((member) => unfitness(member, leader) ?? []),
+    ...others.flatMap((member) => unfitness(member, leader, status) ?? []),
     ...joining.map((member) => `n${member.id} has no vote yet`),
   ];
   const left =

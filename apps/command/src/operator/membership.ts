@@ -5,6 +5,7 @@ import { parseAddress } from "@parley/platform/addresses";
 import { attempt } from "@parley/platform/errors";
 import { UsageError } from "@parley/platform/usage-error";
 import { type Member, MemberRole, ParleyError, type StatusResponse } from "@parley/protocol";
+import { toleranceOf } from "@parley/protocol/health";
 import { askNode, type Method, type RequestTo } from "../connect/cluster-client.ts";
 import { onRefusal } from "../connect/connection.ts";
 import { asOperator } from "../connect/kinds.ts";
@@ -16,7 +17,6 @@ import { NoAnswerError } from "../framework/errors.ts";
 import { type Print, typed } from "../text/json.ts";
 import { printLines } from "../text/lines.ts";
 import { CatchUp } from "./catch-up-progress.ts";
-import { toleranceOf } from "./fault-tolerance.ts";
 import { type Asked, asked, bestStatus, leaderStatus, routeTo } from "./status.ts";
 
 /** For each attempt. */

@@ -12,6 +12,8 @@ test("who has yet to be upgraded is told by a server that knows the state, which
     statusLines(messageOf(StatusResponse, { nodeId, members, stateVersion: 1 })).join("\n");
   expect(told(1)).toContain("version 1 of 2; it will be upgraded once n2 runs the newer Parley");
   expect(told(3)).not.toContain("upgrading");
+  const held = messageOf(StatusResponse, { members, stateVersion: 1, stateVersionHeld: true });
+  expect(statusLines(held).join("\n")).toContain("the state version is held at 1");
 });
 
 test("a node whose disk is nearly full is told apart from one that can lead", () => {

@@ -3,10 +3,20 @@
 import { isUnlimitedQuota } from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import { type Member, MemberRole, roleName, type StatusResponse } from "@parley/protocol";
+import {
+  backupProblems,
+  diskProblems,
+  healthOf,
+  lastBackupAtMs,
+  linkProblems,
+  settingDifferences,
+  silenceProblems,
+  toleranceOf,
+  versionOf,
+} from "@parley/protocol/health";
 import { dependencyLines } from "../text/dependencies.ts";
 import { formatAge, printable, size } from "../text/format.ts";
 import { type Column, formatTable } from "../text/table.ts";
-import { isUnready } from "./can-stop.ts";
 
 const COLUMNS: readonly Column<Member>[] = [
   ["node", ({ id }) => `n${id}`],
@@ -21,7 +31,7 @@ const COLUMNS: readonly Column<Member>[] = [
   ["copies", (member) => storageCells(member).copies ?? "-"],
   ["address", ({ address }) => address],
   ["http", ({ httpAddress }) => httpAddress || "-"],
-  ["health", health],
+  ["version", (member) => shown(versionOf(member)) || "-"],
 ];
 
 function memberRoleName(role: MemberRole): string {
@@ -39,14 +49,24 @@ function roleText(member: Member): string {
   return isJoining ? `${role} → ${memberRoleName(member.targetRole)}` : role + preference;
 }
 
-function health(member: Member): string {
-  if (member.diverged) return pc.red("diverged");
-  if (member.problems.length > 0) return pc.red("see above");
-  if (isUnready(member)) return pc.yellow("not ready");
-  if (member.healthy && member.storage?.diskLow === true) return pc.red("disk too full to lead");
-  if (member.healthy) return pc.green("ok");
-  if (member.lastContactMs === 0) return pc.red("never seen");
-  return pc.red(`silent ${formatAge(member.lastContactMs)}`);
+function health(member: Member, status: StatusResponse): string {
+  const { lastContactMs, brokenLinkIds, storage } = member;
+  switch (healthOf(member, status)) {
+    case "ok":
+      return pc.green("ok");
+    case "diverged":
+      return pc.red("diverged");
+    case "problem":
+      return pc.red("see above");
+    case "not_ready":
+      return pc.yellow("not ready");
+    case "disk_low":
+      return storage?.diskLow ? pc.red("disk too full to lead") : pc.yellow("disk nearly full");
+    case "down":
+    case "unreachable":
+      if (brokenLinkIds.length > 0) return pc.red("unreachable");
+      return pc.red(lastContactMs === 0 ? "never seen" : `silent ${formatAge(lastContactMs)}`);
+  }
 }
 
 function storageCells({ storage, healthy, targetRole }: Member) {
@@ -58,7 +78,12 @@ function storageCells({ storage, healthy, targetRole }: Member) {
 }
 
 /** During a rolling upgrade: which servers are still old. */
-function upgradeLines({ members, nodeId, stateVersion }: StatusResponse): readonly string[] {
+function upgradeLines(status: StatusResponse): readonly string[] {
+  const { members, nodeId, stateVersion, stateVersionHeld } = status;
+  if (stateVersionHeld)
+    return [
+      `the state version is held at ${stateVersion}, until \`parley cluster release-version\``,
+    ];
   const answering = members.find(({ id }) => id === nodeId);
   // A witness applies nothing, so it doesn't know.
   if (answering?.targetRole === MemberRole.MEMBER_ROLE_WITNESS) return [];
@@ -69,9 +94,10 @@ function upgradeLines({ members, nodeId, stateVersion }: StatusResponse): readon
       member.stateVersion < newest && member.targetRole !== MemberRole.MEMBER_ROLE_WITNESS,
   );
   const who = older.map(({ id }) => `n${id}`).join(", ");
+  const awaitsBackup = members.some(({ rollout }) => rollout?.backupRequestedAtMs);
   const wait =
     who === ""
-      ? "will be upgraded shortly"
+      ? `will be upgraded ${awaitsBackup ? "after a backup" : "shortly"}`
       : `will be upgraded once ${who} run${older.length === 1 ? "s" : ""} the newer Parley too`;
   return [pc.yellow(`upgrading: the state has version ${stateVersion} of ${newest}; it ${wait}`)];
 }
@@ -97,44 +123,32 @@ function shown(text: string): string {
   return printable(text.slice(0, PROBLEM_LENGTH_MAX));
 }
 
-/** What members say is wrong with them, or with their disks. */
-function problemLines({ members }: StatusResponse): readonly string[] {
-  return members.flatMap(({ id, problems, healthy, storage }) => {
-    const repairs = healthy ? (storage?.repairs ?? 0) : 0;
-    const times = repairs === 1 ? "once" : `${repairs} times`;
-    const repaired = `n${id} has repaired its files ${times} since it started: read its log, and check its disk`;
-    const lines = problems.map((problem) => pc.red(`n${id}: ${shown(problem)}`));
-    return repairs === 0 ? lines : [...lines, pc.yellow(repaired)];
-  });
+/** What is wrong with the members, their links and their disks. */
+function problemLines(status: StatusResponse): readonly string[] {
+  if (status.removed) return [];
+  return [
+    ...(status.hasQuorum ? [] : [toleranceOf(status).sentence]),
+    ...status.members.flatMap(({ id, problems }) => problems.map((one) => `n${id}: ${one}`)),
+    ...silenceProblems(status),
+    ...linkProblems(status),
+    ...diskProblems(status),
+  ].map(problemLine);
 }
 
-export function settingDifferences({ members }: StatusResponse): readonly string[] {
-  const all = members.flatMap(({ id, differingSettings }) =>
-    differingSettings.map((setting) => ({ id, ...setting })),
-  );
-  return [...Map.groupBy(all, ({ name }) => name)].map(([name, settings]) => {
-    const values = [...Map.groupBy(settings, ({ value }) => value)].map(
-      ([value, same]) => `${same.map(({ id }) => `n${id}`).join(", ")}: ${value}`,
-    );
-    return `${name} differs between servers (${values.join("; ")})`;
-  });
+export function problemLine(problem: string): string {
+  return pc.red(shown(problem));
 }
 
 /** Nothing if no member has a schedule. */
-function backupLines({ members, timeMs }: StatusResponse): readonly string[] {
-  const reports = members.flatMap(({ id, healthy, storage }) =>
-    storage?.backup === undefined ? [] : { id, healthy, ...storage.backup },
-  );
+function backupLines(status: StatusResponse): readonly string[] {
+  const reports = status.members.flatMap(({ storage }) => storage?.backup ?? []);
   if (reports.length === 0) return [];
-  const times = reports.map(({ lastAtMs }) => lastAtMs).filter((ms) => ms < timeMs + DIFFERS_MS);
-  const lastAtMs = Math.max(0, ...times);
-  const ageMs = Math.max(0, timeMs - lastAtMs);
+  const lastAtMs = lastBackupAtMs(status);
+  const ageMs = Math.max(0, status.timeMs - lastAtMs);
   const intervalMs = Math.max(...reports.map((report) => report.intervalMs));
   const last = lastAtMs === 0 ? "no backup yet" : `last backup ${formatAge(ageMs)} ago`;
   const line = `${last} · one every ${formatAge(intervalMs)}`;
-  const problems = reports
-    .filter(({ healthy, problem }) => healthy && problem !== "")
-    .map(({ id, problem }) => pc.red(`n${id}: ${shown(problem)}`));
+  const problems = backupProblems(status).map(problemLine);
   return [ageMs > 2 * intervalMs ? pc.yellow(line) : line, ...problems];
 }
 
@@ -172,14 +186,15 @@ function httpsLines({ httpsCertificates, timeMs }: StatusResponse): string[] {
 
 const TRIAL = "trial restore: it sends no email, push or app event, and writes no backup";
 
-/** Without the HTTP addresses the table fits in 80 columns. */
+/** Without the HTTP addresses and the versions, the table fits in 80 columns. */
 export function statusLines(status: StatusResponse, { withHttp = true } = {}): readonly string[] {
   const quorum = status.hasQuorum
     ? pc.green("majority reachable")
     : pc.yellow(`no majority; data is ${formatAge(status.staleMs)} old`);
   const leader = status.leaderId === 0 ? pc.yellow("no leader") : `leader n${status.leaderId}`;
   const members = [...status.members].sort((a, b) => a.id - b.id);
-  const columns = COLUMNS.filter(([title]) => withHttp || title !== "http");
+  const columns = COLUMNS.filter(([title]) => withHttp || !["http", "version"].includes(title));
+  columns.push(["health", (member) => health(member, status)]);
   const removed = `n${status.nodeId} has been removed from the cluster; ask another server`;
   return [
     `${leader} · term ${status.term} · ${quorum} · as seen by n${status.nodeId}`,

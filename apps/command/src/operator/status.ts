@@ -1,7 +1,9 @@
 // The state of the cluster.
 
+import { isLoopback, parseAddress } from "@parley/platform/addresses";
 import { ExitCode } from "@parley/platform/exit-codes";
 import { type Member, ParleyError, type StatusResponse } from "@parley/protocol";
+import { nameProblems } from "@parley/protocol/health";
 import { askAnyStatus, askStatus } from "../connect/cluster-client.ts";
 import { asOperator } from "../connect/kinds.ts";
 import type { CommonFlags } from "../connect/options.ts";
@@ -20,7 +22,7 @@ import { typed } from "../text/json.ts";
 import { whyNotStop } from "./can-stop.ts";
 import { awaitLeader, orAsGuest } from "./leader.ts";
 import { withNewerViews } from "./newer-views.ts";
-import { statusLines } from "./status-table.ts";
+import { problemLine, statusLines } from "./status-table.ts";
 
 const ATTEMPT_TIMEOUT_MS = 2_000;
 
@@ -35,8 +37,16 @@ export const commands: Commands = {
       ),
     },
     async run({ id, ...flags }, print) {
-      const status = await shownStatus(asked(flags));
-      if (id === undefined) return print(typed("StatusResponse", status), statusLines(status));
+      const from = asked(flags);
+      const status = await shownStatus(from);
+      if (id === undefined) {
+        print(typed("StatusResponse", status), statusLines(status));
+        if (flags.json) return;
+        // These come last, because a silent address takes seconds.
+        const problems = [...ownMembershipProblems(from, status), ...(await dnsProblems(status))];
+        if (problems.length > 0) print({}, problems.map(problemLine));
+        return;
+      }
       const reason = whyNotStop(status, id);
       const answer = reason === undefined ? `n${id} can stop.` : `Don't stop n${id}: ${reason}.`;
       print({ id, canStop: reason === undefined, reason: reason ?? "" }, answer);
@@ -76,36 +86,77 @@ export function routeTo({ address, httpAddress }: Member, servers: readonly stri
   return areByName(servers) ? httpAddress : address;
 }
 
-/** The leader's view if it answers, otherwise any node's, completed by newer programs' views. */
-export async function bestStatus(from: Asked, timeoutMs = from.timeoutMs): Promise<StatusResponse> {
-  const { servers, trust } = from;
+/** The first answer. If this machine's server gives none, the other members are asked (P16). */
+async function firstStatus(from: Asked, timeoutMs: number): Promise<StatusResponse> {
+  const { servers, trust, own } = from;
   const askedMs = performance.now();
   // A busy cluster gets the whole time. A closed port fails at once anyway.
-  const status = await askAnyStatus(servers, { ...from, timeoutMs }).catch(async (cause) => {
+  const options = { ...from, timeoutMs };
+  return await askAnyStatus(servers, options).catch(async (cause) => {
+    const isSilent = performance.now() - askedMs >= timeoutMs;
+    const ofPeer = own?.pair && (await askAnyStatus(own.peers, options).catch(() => undefined));
+    if (ofPeer) return ofPeer;
     if (cause instanceof ParleyError) throw cause;
     const where = servers.join(", ");
     const silence = `No server responded within ${timeoutMs / 1_000} s at ${where}. The machine may be busy or the network down. Raise --timeout, or try others with --server host:port,…`;
-    const isSilent = performance.now() - askedMs >= timeoutMs;
     const error = isSilent
       ? new ParleyError("NOT_READY", silence)
       : noServerAt(servers, from.local);
     throw (await distrustOf(servers, trust)) ?? error;
   });
-  const leader = status.members.find((member) => member.id === status.leaderId);
+}
+
+/**
+ * The leader's view, else that of a node with a majority, else any node's. Newer programs' views
+ * complete it.
+ */
+export async function bestStatus(from: Asked, timeoutMs = from.timeoutMs): Promise<StatusResponse> {
+  const first = await firstStatus(from, timeoutMs);
   const briefly = { ...from, timeoutMs: Math.min(timeoutMs, ATTEMPT_TIMEOUT_MS) };
-  const ask = async (member: Member) =>
-    member.id === status.nodeId ? status : await askStatus(routeTo(member, servers), briefly);
-  return await withNewerViews(leader ? await ask(leader).catch(() => status) : status, ask);
+  const ask = async (member: Member) => {
+    if (member.id === first.nodeId) return first;
+    const view = await askStatus(routeTo(member, from.servers), briefly);
+    if (view.clusterId !== first.clusterId) throw new Error("it belongs to another cluster");
+    return view;
+  };
+  const askCurrent = async (member: Member) => {
+    const view = await ask(member);
+    if (!view.hasQuorum) throw new Error("it has no majority");
+    return view;
+  };
+  const status = first.hasQuorum
+    ? first
+    : await Promise.any(first.members.map(askCurrent)).catch(() => first);
+  const leader = status.members.find(({ id }) => id === status.leaderId && id !== status.nodeId);
+  return await withNewerViews(leader ? await askCurrent(leader).catch(() => status) : status, ask);
+}
+
+/** The own view of the server that is asked alone. Undefined for several, or without an answer. */
+export async function statusOfNamed(from: Asked): Promise<StatusResponse | undefined> {
+  const [named, ...others] = from.servers;
+  if (named === undefined || others.length > 0) return undefined;
+  return await askStatus(named, from).catch(() => undefined);
 }
 
 /** A removed server that is asked alone reports its removal itself. */
-async function shownStatus(from: Asked): Promise<StatusResponse> {
+export async function shownStatus(from: Asked): Promise<StatusResponse> {
   const status = await bestStatus(from);
-  const [asked, ...others] = from.servers;
-  if (asked === undefined || others.length > 0) return status;
-  const options = { ...from, timeoutMs: ATTEMPT_TIMEOUT_MS };
-  const own = await askStatus(asked, options).catch(() => undefined);
-  return own?.removed === true ? own : status;
+  const named = await statusOfNamed({ ...from, timeoutMs: ATTEMPT_TIMEOUT_MS });
+  return named?.removed === true ? named : status;
+}
+
+/** A server that is down or cut off does not know of its removal. */
+export function ownMembershipProblems({ own }: Asked, status: StatusResponse): string[] {
+  const isKnown = [...status.members, ...status.nonMembers].some(({ id }) => id === own?.id);
+  if (own === undefined || isKnown || status.removed) return [];
+  return [`This machine's server, n${own.id}, is not a member. It was removed, or never added.`];
+}
+
+async function dnsProblems(status: StatusResponse): Promise<string[]> {
+  const hosts = status.members.map(({ address }) => parseAddress(address)?.host ?? "");
+  if (status.httpsCertificates.length === 0 || hosts.every(isLoopback)) return [];
+  const { probeNames } = await import("@parley/tls/probe");
+  return nameProblems(status, await probeNames(status));
 }
 
 export function leaderStatus(from: Asked): Promise<StatusResponse> {

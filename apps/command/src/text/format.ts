@@ -1,7 +1,11 @@
 // Text that is safe to print, sizes and times.
+
 import { stripVTControlCharacters } from "node:util";
 import { isUnlimitedQuota, splitLines } from "@parley/client";
 import { pc } from "@parley/platform/colours";
+import { formatAge, size } from "@parley/protocol/health";
+
+export { formatAge, size };
 
 /** Control and invisible format characters, except joiners and the tags of flag emoji. */
 const UNSEEN =
@@ -13,13 +17,6 @@ export function printable(text: string): string {
     .join("\n")
     .replaceAll("\t", "    ")
     .replace(UNSEEN, "");
-}
-
-/** Bytes: 12 KiB, 3.4 MiB, 8.0 GiB. */
-export function size(bytes: number): string {
-  if (bytes < 1024 ** 2) return `${Math.ceil(bytes / 1024)} KiB`;
-  if (bytes < 1024 ** 3) return `${(bytes / 1024 ** 2).toFixed(1)} MiB`;
-  return `${(bytes / 1024 ** 3).toFixed(1)} GiB`;
 }
 
 /** 14:03 */
@@ -50,13 +47,6 @@ export function dayName(ms: number): string {
 export function staleRemark(staleMs: number): readonly string[] {
   if (staleMs <= 0) return [];
   return [pc.yellow(`Too many servers are down. This data is ${formatAge(staleMs)} old.`)];
-}
-
-export function formatAge(ms: number): string {
-  if (ms < 1_000) return `${Math.round(ms)} ms`;
-  if (ms < 120_000) return `${Math.round(ms / 1_000)} s`;
-  if (ms < 7_200_000) return `${Math.round(ms / 60_000)} min`;
-  return `${Math.round(ms / 3_600_000)} h`;
 }
 
 /** "3.0 MiB of 8.0 GiB", or "3.0 MiB, with no limit". */

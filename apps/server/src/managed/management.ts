@@ -35,6 +35,7 @@ import { certifyNode } from "@parley/tls/managed";
 import { secretsOf } from "../access/given-secrets.ts";
 import { ownCertificate } from "../https/certificates.ts";
 import { SealedRecord } from "../records.ts";
+import { backupWarnings } from "./backup-warnings.ts";
 import { hasRole, nextChange, nextVoter, removalSteps, waitsForVote } from "./growth.ts";
 import {
   checkSignature,
@@ -210,7 +211,7 @@ export class Management implements ManagementPort {
     const wanted = { yaml, files: [...byPath.values()].filter(({ path }) => yaml.includes(path)) };
     const fits = Buffer.byteLength(JSON.stringify(wanted)) <= SETTINGS_BYTES_MAX;
     ensure(fits, "The settings and their files can have at most 64 KiB.");
-    const warnings = this.#check(wanted);
+    const warnings = await this.#check(wanted);
     const lost = [...sectionsOf(present.yaml).difference(sectionsOf(yaml))].join(", ");
     ensure(
       force || lost === "",
@@ -226,12 +227,12 @@ export class Management implements ManagementPort {
   }
 
   /** Does what a start would do with them. Returns the warnings. */
-  #check(settings: SharedSettings): string[] {
+  async #check(settings: SharedSettings): Promise<string[]> {
     try {
       const config = this.#folder.tryOut(settings);
       secretsOf(config, this.#self);
       if (config.https !== undefined) ownCertificate(config.https);
-      return [...config.warnings];
+      return [...config.warnings, ...(await backupWarnings(config.backup, this.#self))];
     } catch (cause) {
       const reason = reasonOf(cause)
         .replaceAll(`${this.#folder.pathOf("settings")}:`, "line ")

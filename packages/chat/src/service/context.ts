@@ -1,6 +1,7 @@
 // What the service is built from, and what a transport tells it of a call.
 
 import type {
+  AskedNode,
   BucketPort,
   Deadline,
   Dependencies,
@@ -42,6 +43,7 @@ export interface ServiceParts
   readonly publicUrl?: string | undefined;
   readonly logStore?: { freeBytes(): Promise<number> };
   readonly dependencies?: Dependencies | undefined;
+  readonly checkCluster?: AskedNode["checkCluster"];
   readonly replica: Replica;
   readonly chatStore: ChatReads;
   readonly tuning: NodeTuning;

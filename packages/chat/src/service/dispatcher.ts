@@ -70,6 +70,7 @@ interface Parts extends SealingConfig {
   readonly bucket?: BucketPort | undefined;
   readonly logStore?: { freeBytes(): Promise<number> };
   readonly dependencies?: Dependencies | undefined;
+  readonly checkCluster?: AskedNode["checkCluster"];
   readonly failedSignIns: FailedSignIns;
   readonly apps: Apps;
 }
@@ -87,6 +88,7 @@ export class Dispatcher implements AskedNode {
   readonly bucket: BucketPort | undefined;
   readonly secrets: Seals;
   readonly dependencies: Dependencies | undefined;
+  readonly checkCluster: AskedNode["checkCluster"];
   readonly apps: Apps;
   readonly pendingUploads = new CountMap<number>();
   readonly command = commandOf;
@@ -104,6 +106,7 @@ export class Dispatcher implements AskedNode {
     this.bucket = parts.bucket;
     this.secrets = new Seals(this, parts);
     this.dependencies = parts.dependencies;
+    this.checkCluster = parts.checkCluster;
     this.apps = parts.apps;
     this.credentials = new Credentials({ ...parts, submit: this.submit.bind(this) });
     this.#rate = new SendRate(parts.clock, parts.tuning);

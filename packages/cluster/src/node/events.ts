@@ -96,7 +96,7 @@ function doChores(node: RunningNode): void {
   node.compaction.releaseMemory();
   node.snapshotCache.tidy();
   node.stateCheck.look();
-  node.status.measureStorage();
+  node.status.measure();
   node.status.warnOfDoubt();
   node.time.warnIfOff();
 }

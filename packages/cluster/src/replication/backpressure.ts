@@ -30,6 +30,8 @@ export class Backpressure {
   readonly progress: ProgressWatch;
   /** The disk is down to its reserve, which is enough for a follower to go on. */
   isDiskLow = false;
+  /** As last measured. */
+  freeBytes: number | undefined;
   readonly #node: Needs;
   readonly #diskChecks = new Interval(5_000);
 
@@ -62,6 +64,7 @@ export class Backpressure {
     const { clock, ports, tuning, logger } = this.#node;
     if (!this.#diskChecks.isDue(clock)) return;
     ports.logStore.freeBytes().then((freeBytes) => {
+      this.freeBytes = Math.max(0, Math.min(Math.floor(freeBytes), Number.MAX_SAFE_INTEGER));
       const isLow = freeBytes < tuning.diskReserveBytes;
       if (isLow === this.isDiskLow) return;
       this.isDiskLow = isLow;

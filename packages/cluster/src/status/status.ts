@@ -1,4 +1,5 @@
 // Where each member stands: what this node reports to its peers, and what operators are shown.
+
 import {
   type BackupReport,
   type Member,
@@ -29,6 +30,7 @@ import type { SnapshotCache } from "../snapshots/snapshot-cache.ts";
 import type { SnapshotExchange } from "../snapshots/snapshot-exchange.ts";
 import type { ClusterClock } from "../time/cluster-clock.ts";
 import { Interval } from "../time/timers.ts";
+import { BrokenLinks } from "./broken-links.ts";
 import type { NonMembers } from "./non-members.ts";
 import type { Readiness } from "./readiness.ts";
 import type { SettingsCheck } from "./settings.ts";
@@ -53,8 +55,8 @@ interface Needs {
   readonly driver: Pick<Driver, "ticker">;
   readonly cache: Pick<LogCache, "compactedIndex">;
   readonly members: Members;
-  readonly liveness: Pick<PeerLiveness, "reportOf" | "lastContactMs">;
-  readonly backpressure: Pick<Backpressure, "isDiskLow">;
+  readonly liveness: Pick<PeerLiveness, "reportOf" | "lastContactMs" | "isLive" | "freshMs">;
+  readonly backpressure: Pick<Backpressure, "isDiskLow" | "freeBytes">;
   readonly compaction: Pick<LogCompaction, "sizeBytes" | "dataFloor">;
   readonly snapshotCache: Pick<SnapshotCache, "usage">;
   readonly snapshots: Pick<SnapshotExchange, "inFlight">;
@@ -73,6 +75,7 @@ interface Needs {
 
 export class Status {
   readonly #node: Needs;
+  readonly #brokenLinks: BrokenLinks;
   readonly #measuring = new Interval(1_000);
   /** Constant between measurements, so that it causes no gossip. */
   #storage = messageOf(MemberStorage, {});
@@ -83,6 +86,7 @@ export class Status {
 
   constructor(node: Needs) {
     this.#node = node;
+    this.#brokenLinks = new BrokenLinks(node);
   }
 
   /** Peers and operators get it with this node's next report. */
@@ -191,6 +195,8 @@ export class Status {
   now(): StatusResponse {
     const { raft, members, liveness, view, ports, time } = this.#node;
     const { clusterId, term, hasQuorum, staleMs } = view.now();
+    // A node that hears its leader, but can't answer, gets no entries.
+    const cutOffMs = this.#brokenLinks.brokenMs(raft.id, raft.lead);
     const matches = this.#matches();
     const servers = members.servers();
     const commits = servers.map(({ raftId }) => liveness.reportOf(raftId)?.commitIndex ?? 0);
@@ -201,8 +207,8 @@ export class Status {
       term,
       members: servers.map((one) => this.#member(one, matches.get(one.raftId) ?? 0, commit)),
       nodeId: members.self.nodeId,
-      hasQuorum,
-      staleMs,
+      hasQuorum: hasQuorum && cutOffMs === 0,
+      staleMs: Math.max(staleMs, cutOffMs),
       removed: members.standing === "removed",
       joint: isJoint(members.membership),
       stateVersion: ports.machine.version,
@@ -219,7 +225,10 @@ export class Status {
     const { nodeId, role, ...identity } = server;
     const { raftId } = server;
     const isSelf = raftId === members.raftId;
-    const healthy = this.#node.reaches(raftId);
+    // A connection looks open for a while after a firewall has cut it.
+    const isCut = this.#brokenLinks.brokenMs(members.raftId, raftId) > 0;
+    const healthy = this.#node.reaches(raftId) && !isCut;
+    const isHeard = isSelf || liveness.isLive(raftId);
     const report = isSelf ? this.report() : liveness.reportOf(raftId);
     const appliedIndex = report?.appliedIndex ?? 0;
     const diverged = this.#diverged.get(raftId);
@@ -235,6 +244,7 @@ export class Status {
       matchIndex,
       lastContactMs: isSelf ? 0 : Math.round(liveness.lastContactMs(raftId)),
       healthy,
+      brokenLinkIds: this.#brokenLinks.nodeIdsFor(raftId),
       term: report?.term ?? 0,
       lag: Math.max(0, commit - appliedIndex),
       storage: report?.storage,
@@ -243,7 +253,7 @@ export class Status {
       bytesToGo: this.#bytesToGo(raftId, matchIndex),
       clockMs: Math.floor(time.clockOf(raftId) ?? 0),
       ready: healthy && report?.ready === true,
-      problems: diverged === undefined ? problemsIn(healthy ? report : undefined) : [diverged],
+      problems: diverged === undefined ? problemsIn(isHeard ? report : undefined) : [diverged],
       diverged: diverged !== undefined,
       differingSettings: this.#node.settings.differingOf(raftId),
       version: report?.version,
@@ -262,9 +272,10 @@ export class Status {
     return bytesToGo(match, log, snapshots.inFlight(raftId));
   }
 
-  measureStorage(): void {
+  measure(): void {
     const { clock, ports, cache, compaction, snapshotCache, backpressure } = this.#node;
     if (!this.#measuring.isDue(clock)) return;
+    this.#brokenLinks.look();
     const note = (stateBytes: number) => {
       const { count, bytes, ageMs } = snapshotCache.usage;
       this.#storage = {
@@ -276,6 +287,7 @@ export class Status {
         copyAgeMs: ageMs,
         dataFloor: compaction.dataFloor ?? 0,
         diskLow: backpressure.isDiskLow,
+        freeBytes: backpressure.freeBytes,
         backup: this.#storage.backup,
         repairs: this.#node.integrity.repairs.total,
       };

@@ -103,13 +103,15 @@ const getOverview = read("getOverview", {
     const scim = db.get(SCIM_TOKEN.byKey, 1) !== undefined;
     return { people, guests, deactivated, scim, mailsFailing: db.number(MAILS_FAILING) };
   },
-  complete(response, node) {
-    const { members } = node.status();
+  async complete(response, node, _admin, { withReport }) {
+    if (withReport) response.report = await node.checkCluster?.();
+    const { members, staleMs } = node.status();
     const backups = members.flatMap(({ storage }) => storage?.backup ?? []);
     const [newest] = backups.sort((x, y) => y.lastAtMs - x.lastAtMs);
     const problem = backups.find((one) => one.problem !== "")?.problem ?? "";
     response.backup = newest && { ...newest, problem };
     response.dependencies = node.dependencies?.list() ?? [];
+    response.staleMs = staleMs;
     response.servers = members.length;
     response.serversUp = members.filter(({ healthy }) => healthy).length;
     response.fileBytes = node.accessCache.fileUse.bytes;

@@ -19,6 +19,7 @@ import { linkToScreen, type ScreenProps } from "./parts.tsx";
 import { People } from "./people.tsx";
 import { PersonPage } from "./person-page.tsx";
 import { Rooms } from "./rooms.tsx";
+import { Servers } from "./servers.tsx";
 import { Integrations, Storage, TeamSettings } from "./settings.tsx";
 import { SignInSettings } from "./sign-in-settings.tsx";
 import { t } from "./texts.ts";
@@ -28,76 +29,82 @@ const Import: FC<ScreenProps> = ({ run }) => <Added to="importScreen" run={run} 
 interface Screen {
   /** Its address below `/admin`. */
   readonly name: string;
-  readonly title: string;
+  readonly title: () => string;
   readonly View: FC<ScreenProps>;
   /** The section of the manual that explains it. */
   readonly help: HelpPath;
 }
 
-const allScreens = (): readonly Screen[] => [
+const SCREENS: readonly Screen[] = [
   {
     name: "",
-    title: t("console.overview"),
+    title: () => t("console.overview"),
     View: Overview,
     help: "/help/administering/administration",
   },
   {
     name: "people",
-    title: t("console.people"),
+    title: () => t("console.people"),
     View: People,
     help: "/help/administering/administration#invite-people",
   },
   {
     name: "groups",
-    title: t("console.groups"),
+    title: () => t("console.groups"),
     View: Groups,
     help: "/help/administering/administration#user-groups",
   },
   {
     name: "rooms",
-    title: t("console.rooms"),
+    title: () => t("console.rooms"),
     View: Rooms,
     help: "/help/administering/administration#rooms",
   },
   {
     name: "emoji",
-    title: t("console.emoji"),
+    title: () => t("console.emoji"),
     View: TeamEmoji,
     help: "/help/using/writing#custom-emoji",
   },
   {
     name: "team",
-    title: t("options.team"),
+    title: () => t("options.team"),
     View: TeamSettings,
     help: "/help/administering/administration#settings",
   },
   {
     name: "sign-in",
-    title: t("options.signIn"),
+    title: () => t("options.signIn"),
     View: SignInSettings,
     help: "/help/administering/administration#who-can-sign-in",
   },
   {
     name: "storage",
-    title: t("options.storage"),
+    title: () => t("options.storage"),
     View: Storage,
     help: "/help/administering/administration#storage",
   },
   {
     name: "integrations",
-    title: t("options.integrations"),
+    title: () => t("options.integrations"),
     View: Integrations,
     help: "/help/integrations",
   },
   {
+    name: "servers",
+    title: () => t("overview.servers"),
+    View: Servers,
+    help: "/help/operating/monitor#check-the-cluster",
+  },
+  {
     name: "import",
-    title: t("console.import"),
+    title: () => t("console.import"),
     View: Import,
     help: "/help/administering/import-from-slack#in-the-page",
   },
   {
     name: "audit-log",
-    title: t("console.audit"),
+    title: () => t("console.audit"),
     View: Audit,
     help: "/help/administering/audit-log",
   },
@@ -125,7 +132,7 @@ export function Console() {
   const isUpgraded = useIsUpgraded();
   const [isOwner, isNewest] = [useOwnAccount(({ owner }) => owner), useIsSurelyUpgraded()];
   // Servers of 0.2.0 have only the choice of who can sign up.
-  const known = allScreens().filter(({ name }) => isUpgraded || name === "sign-in");
+  const known = SCREENS.filter(({ name }) => isUpgraded || name === "sign-in");
   const screens = known.filter(({ name }) => name !== "import" || (isOwner && isNewest));
   const [asked = "", id] = useRoute().screen?.split("/") ?? [];
   const { name: open, View, help } = screens.find(({ name }) => name === asked) ?? screens[0] ?? {};
@@ -146,7 +153,7 @@ export function Console() {
                 ref={name === open ? bringIntoView : undefined}
                 {...linkToScreen(name)}
               >
-                {title}
+                {title()}
               </a>
             ))}
           </div>

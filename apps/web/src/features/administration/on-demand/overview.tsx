@@ -14,6 +14,7 @@ import { useTeam } from "../team/state.ts";
 import { Dependencies } from "./dependencies.tsx";
 import { linkToScreen, ScreenHeader, useEntrance } from "./parts.tsx";
 import { ReviewNotice } from "./review.tsx";
+import { outageText } from "./servers.tsx";
 import { t } from "./texts.ts";
 
 const REFRESH_MS = 5_000;
@@ -27,14 +28,15 @@ export function Overview() {
   const { value, problem, reload } = useLoaded(() => client.call("getOverview"));
   useRefresh(reload, REFRESH_MS);
   const hasReview = useIsSurelyUpgraded();
-  const down = value ? value.servers - value.serversUp : 0;
   return (
     <>
       <ScreenHeader title={t("console.overview")} />
       <Alert text={problem} />
       {value && (
         <>
-          <Alert text={down > 0 ? t("overview.down", { count: down }) : ""} />
+          <Alert text={outageText(value)}>
+            <a {...linkToScreen("servers")}>{t("servers.show")}</a>
+          </Alert>
           <Alert text={value.backup?.problem ?? ""} />
           <Alert
             text={value.mailsFailing > 0 ? t("overview.mails", { mails: value.mailsFailing }) : ""}
@@ -64,7 +66,7 @@ function Figures({ people, guests, deactivated, servers, serversUp: up, backup, 
       t("overview.backup"),
       backup?.lastAtMs ? shortMoment(backup.lastAtMs) : t("overview.none"),
       "",
-      !backup?.lastAtMs || Boolean(backup.problem),
+      !backup?.lastAtMs || Boolean(backup.problem || backup.onOwnDisk),
     ],
   ] as const;
   return (

@@ -1,0 +1,73 @@
+// P16 in memory: the rare cases. tests/e2e/cluster/reports.test.ts has the faults of real servers.
+import { expect, test } from "vitest";
+import { Member, MemberRole, MemberStorage, messageOf, StatusResponse } from "../index.ts";
+import { nameProblems, type ProbedAddress, reportOf, toleranceOf } from "./index.ts";
+
+const { MEMBER_ROLE_VOTER, MEMBER_ROLE_LEARNER, MEMBER_ROLE_WITNESS } = MemberRole;
+const WITNESS = { role: MEMBER_ROLE_WITNESS, targetRole: MEMBER_ROLE_WITNESS };
+const DOWN = { healthy: false };
+const FULL = { storage: messageOf(MemberStorage, { diskLow: true }) };
+const OLDER = { version: undefined, storage: messageOf(MemberStorage, {}) };
+const WELL = {
+  role: MEMBER_ROLE_VOTER,
+  healthy: true,
+  ready: true,
+  stateVersion: 24,
+  version: "0.5.0",
+  storage: messageOf(MemberStorage, { freeBytes: 2 ** 34 }),
+};
+
+/** As the leader n1 sees it. */
+function statusOf(all: Partial<Member>[]) {
+  const members = all.map((one, at) => messageOf(Member, { id: at + 1, ...WELL, ...one }));
+  const view = { clusterId: "ours", nodeId: 1, leaderId: 1, hasQuorum: true };
+  return messageOf(StatusResponse, { ...view, members });
+}
+
+test.each<[Partial<Member>[], string]>([
+  [[{}], "1 voter. No machine may fail."],
+  [[{}, {}, {}, { ...DOWN, role: MEMBER_ROLE_LEARNER }], "3 voters. Any 1 machine may fail."],
+  [[{}, {}, {}, WITNESS, WITNESS], "5 voters. Any 2 machines may fail."],
+  [[{}, {}, {}, {}, DOWN], "n5 is down. Any 1 machine may fail."],
+  [[{}, FULL, FULL], "n2 and n3 are out of disk space. No machine may fail."],
+  [[FULL], "n1 is out of disk space. Nobody can write."],
+  [[{}, {}, { ready: false, problems: ["damage"] }], "n3 is not ready. No machine may fail."],
+  [[{}, {}, { ...DOWN, diverged: true }], "n3 is diverged. No machine may fail."],
+  [[{}, DOWN], "n1 can't reach n2. Nobody can write."],
+])("fault tolerance %#", (members, sentence) => {
+  expect(toleranceOf(statusOf(members)).sentence).toContain(sentence);
+});
+
+const at = (address: string, nodeId?: number): ProbedAddress => ({
+  address,
+  identity: nodeId ? { kind: "server", clusterId: "ours", nodeId } : { kind: "unknown" },
+});
+const A = at("a", 1);
+const B = at("b", 2);
+
+test.each<[string, ProbedAddress[][], string[], Partial<Member>?]>([
+  ["a load balancer or a floating address", [[at("lb", 2)], [A], [B]], []],
+  ["one proxy that routes by name", [[at("lb", 2)], [at("lb", 1)], [at("lb", 2)]], []],
+  ["a release that can't say who it is", [[A, at("b")], [A], [at("b")]], [], OLDER],
+  ["a node that is down and left out", [[A], [A], [B]], [], DOWN],
+  ["another program", [[A, B, at("c")], [A], [B]], ["c, which is no running server"]],
+  ["all at one machine", [[A], [A], [A]], ["n2.chat leads to a, which is n1", "not lead to n2"]],
+  ["a resolver that reads /etc/hosts", [[A, B], [{ ...A, isLoopback: true }], [B]], ["/etc/hosts"]],
+  ["a closed port 80", [[A, { ...B, port80Error: "no answer" }], [A], [B]], ["port 80 closed"]],
+  ["no certificate", [[A, B], [A], [{ ...B, certificateError: "E" }]], ["record is right"]],
+])("DNS: %s", (_, records, problems, second = {}) => {
+  const names = records.map((addresses, id) => ({
+    name: id === 0 ? "chat" : `n${id}.chat`,
+    port: 443,
+    addresses,
+  }));
+  expect(nameProblems(statusOf([{}, second]), names)).toEqual(
+    problems.map((one) => expect.stringContaining(one)),
+  );
+});
+
+test("an ok names the members that it can't vouch for", () => {
+  const { findings, servers } = reportOf(statusOf([{}, OLDER, DOWN]), {});
+  expect(findings.find(({ check }) => check === "disk")?.text).toMatch("n2 and n3 could not be");
+  expect(servers).toMatchObject([{ version: "0.5.0" }, { version: "<0.5.0" }, { health: "down" }]);
+});

@@ -1,0 +1,56 @@
+// Tries a cluster's names, certificates and ports from this machine. It only collects facts, which
+// `@parley/protocol/health` judges.
+import { Resolver } from "node:dns/promises";
+import { formatAddress, isLoopback } from "@parley/platform/addresses";
+import { codeOf } from "@parley/platform/errors";
+import { whyClosed } from "@parley/platform/listen";
+import { askServerIdentity } from "@parley/platform/server-identity";
+import type { StatusResponse } from "@parley/protocol";
+import { hasChat, type ProbedAddress, type ProbedName } from "@parley/protocol/health";
+import { handshake } from "./inspect.ts";
+
+const ANSWER_MS_MAX = 3_000;
+/** Of one name (P11). */
+const ADDRESSES_MAX = 32;
+const NO_RECORD = ["ENODATA", "ENOTFOUND"];
+
+/** It leaves out this machine's server, whose address may work only from beyond a NAT. */
+export async function probePeerPorts(
+  { members }: StatusResponse,
+  ownId: number | undefined,
+): Promise<Map<number, string>> {
+  const closed = new Map<number, string>();
+  const tries = members.map(async ({ id, address }) => {
+    const why = id === ownId ? undefined : await whyClosed(address);
+    if (why !== undefined) closed.set(id, why);
+  });
+  await Promise.all(tries);
+  return closed;
+}
+
+export function probeNames({ members, httpsCertificates }: StatusResponse): Promise<ProbedName[]> {
+  const port = Number(URL.parse(members.find(hasChat)?.httpAddress ?? "")?.port || 443);
+  return Promise.all(httpsCertificates.map(({ name }) => probeName(name, port)));
+}
+
+async function probeName(name: string, port: number): Promise<ProbedName> {
+  // Unlike `lookup`, a resolver ignores /etc/hosts, which no visitor has.
+  const dns = new Resolver({ timeout: 1_000, tries: 2 });
+  const answers = await Promise.allSettled([dns.resolve4(name), dns.resolve6(name)]);
+  const found = answers.flatMap((one) => (one.status === "fulfilled" ? one.value : []));
+  const errors = answers.flatMap((one) => (one.status === "rejected" ? codeOf(one.reason) : []));
+  const dnsError = found.length > 0 ? undefined : errors.find((code) => !NO_RECORD.includes(code));
+  const chosen = found.sort().slice(0, ADDRESSES_MAX);
+  const addresses = await Promise.all(chosen.map((one) => probeAddress(name, one, port)));
+  return { name, port, dnsError, addresses };
+}
+
+async function probeAddress(name: string, address: string, port: number): Promise<ProbedAddress> {
+  const [identity, met, port80Error] = await Promise.all([
+    askServerIdentity({ protocol: "https", address, port, name }, ANSWER_MS_MAX),
+    handshake(formatAddress({ host: address, port }), { servername: name }, ANSWER_MS_MAX),
+    port === 443 ? whyClosed(formatAddress({ host: address, port: 80 })) : undefined,
+  ]);
+  const certificateError = typeof met === "string" ? met : met.errorCode;
+  return { address, isLoopback: isLoopback(address), identity, certificateError, port80Error };
+}
