@@ -1,7 +1,10 @@
 // A replicated record as JSON. It is encrypted with the sealing secret, which witnesses, exports
 // and backups lack. It is also compressed, since each certificate repeats its authority's chain.
+
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from "node:crypto";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
+import { CACHED_RECORDS } from "@parley/chat/cluster";
+import { type SealingText, sealingSecretsIn } from "@parley/chat/service";
 import { type ChatJobHost, changeRecord, recordOf } from "@parley/node/jobs";
 import { attempt } from "@parley/platform/errors";
 
@@ -13,7 +16,8 @@ function keyOf(id: number, secret: string): Buffer {
   return Buffer.from(hkdfSync("sha256", secret, "", `parley record ${id}`, 32));
 }
 
-function seal(id: number, secret: string, text: string): string {
+function seal(id: number, secrets: SealingText, text: string): string {
+  const [secret] = sealingSecretsIn(secrets);
   const nonce = randomBytes(NONCE_BYTES);
   const cipher = createCipheriv(CIPHER, keyOf(id, secret), nonce);
   const body = Buffer.concat([cipher.update(deflateRawSync(text)), cipher.final()]);
@@ -21,7 +25,13 @@ function seal(id: number, secret: string, text: string): string {
 }
 
 /** Undefined if the record is absent, or was written with another secret. */
-export function unseal(id: number, secret: string, stored: string): string | undefined {
+export function unseal(id: number, secrets: SealingText, stored: string): string | undefined {
+  return sealingSecretsIn(secrets)
+    .map((secret) => decrypt(id, secret, stored))
+    .find((text) => text !== undefined);
+}
+
+function decrypt(id: number, secret: string, stored: string): string | undefined {
   const bytes = Buffer.from(stored, "base64");
   return attempt(() => {
     const decipher = createDecipheriv(CIPHER, keyOf(id, secret), bytes.subarray(0, NONCE_BYTES));
@@ -31,15 +41,28 @@ export function unseal(id: number, secret: string, stored: string): string | und
   });
 }
 
+/** Encrypts a record with the newest secret, if it has an older one. */
+export async function resealRecord(
+  host: ChatJobHost,
+  id: number,
+  secrets: SealingText,
+): Promise<void> {
+  await changeRecord(host, id, (stored) => {
+    const text = unseal(id, secrets, stored);
+    const isDone = decrypt(id, sealingSecretsIn(secrets)[0], stored) !== undefined;
+    return text === undefined || isDone ? stored : seal(id, secrets, text);
+  });
+}
+
 export class SealedRecord<Value> {
   readonly #host: ChatJobHost;
   readonly #id: number;
-  readonly #secret: string;
+  readonly #secret: () => string;
   readonly #blank: Value;
   #last: { readonly stored: string; readonly value: Value };
 
   /** A record that is absent, or was written with another secret, counts as `blank`. */
-  constructor(host: ChatJobHost, id: number, secret: string, blank: Value) {
+  constructor(host: ChatJobHost, id: number, secret: () => string, blank: Value) {
     this.#host = host;
     this.#id = id;
     this.#secret = secret;
@@ -50,6 +73,11 @@ export class SealedRecord<Value> {
   /** From memory, so also without a majority. It is the same object until the record changes. */
   get value(): Value {
     return this.#open(recordOf(this.#host, this.#id));
+  }
+
+  /** At which it was last written. */
+  get revision(): number {
+    return CACHED_RECORDS.in(this.#host.accessCache).get(this.#id)?.revision ?? 0;
   }
 
   /** `change` may run several times, also on its own result. Resolves with what is stored. */

@@ -8,7 +8,7 @@ import { type PeerTransport, RareWarnings, type RolloutPort } from "@parley/clus
 import type { ClusterConfig, ServerNode } from "@parley/config";
 import { LOOPBACK, Networks, sharedSettings } from "@parley/config";
 import { operatorTokenHash, type SetupToken } from "@parley/config/secrets";
-import { ChatNode } from "@parley/node";
+import { ChatNode, type Probes } from "@parley/node";
 import { formatAddress } from "@parley/platform/addresses";
 import { VERSION } from "@parley/platform/version";
 import { logStoreAt, preparePlace, SqliteChatStore, WitnessStore } from "@parley/store";
@@ -95,9 +95,9 @@ export class ParleyServer {
     this.#origins = this.#createOrigins();
     const warnings = new RareWarnings(logger, systemClock);
     const secrets = secretsOf(config, self);
-    this.#door =
-      config.https && !self.isWitness ? new FrontDoor(config.https, secrets.sealing) : undefined;
-    this.#management = options.upkeep?.newManagement(secrets.sealing);
+    const sealing = this.#followRotations(secrets.sealing);
+    this.#door = config.https && !self.isWitness ? new FrontDoor(config.https, sealing) : undefined;
+    this.#management = options.upkeep?.newManagement(sealing);
     const signOn =
       config.signOn &&
       signOnPort({
@@ -149,7 +149,7 @@ export class ParleyServer {
       isTrial: () => Boolean(this.replica?.view().trial),
     });
 
-    this.#node = this.#createNode(options.around?.(peers) ?? peers, signOn, secrets.sealing);
+    this.#node = this.#createNode(options.around?.(peers) ?? peers, signOn, sealing);
     this.#readiness = new Readiness({ self, node: this.#node, tls });
   }
 
@@ -214,6 +214,17 @@ export class ParleyServer {
     }
   }
 
+  /** Returns a function that gives the present text of the sealing secret's file. */
+  #followRotations(sealingAtStart: string): () => string {
+    const own = this.#options.upkeep?.secrets;
+    if (own === undefined) return () => sealingAtStart;
+    own.reloadCertificates = () => {
+      this.#tls?.reload();
+      this.#grpc.closeUntrusted();
+    };
+    return () => own.changedSealingText ?? sealingAtStart;
+  }
+
   #onDiverged(): void {
     this.#updateHealth();
     this.#options.onDiverged?.();
@@ -255,14 +266,13 @@ export class ParleyServer {
   #createNode(
     transport: PeerTransport,
     provider: SignOn | undefined,
-    sealingSecret: string,
+    sealingSecret: () => string,
   ): ChatNode {
     const { config, self, logger, isFirstStart, onFatal } = this.#options;
     const logStore = logStoreAt(self.dbPath, this.#metrics.onSync);
     const store = self.isWitness
       ? new WitnessStore(logStore)
       : new SqliteChatStore({ dbPath: self.dbPath, owner: logStore });
-    const smtp = this.#smtp;
     const bucket = this.#createBucket();
     const isOpen = () =>
       this.#options.isTrial === true || this.#listeners.reachesBeyondLoopback || isProxied(self);
@@ -296,17 +306,14 @@ export class ParleyServer {
         chatStore: store,
         push: config.push && pushPort(config.push),
         provider,
-        mail: smtp,
+        mail: this.#smtp,
         bucket,
-        probes: {
-          bucket: bucket && (() => probeBucket(bucket)),
-          mail: smtp && (() => smtp.probe()),
-          identity_provider: provider?.probe,
-          https: this.#door?.probe,
-        },
+        probes: this.#createProbes(bucket, provider),
+        ownSecrets: this.#options.upkeep?.secrets,
+        orders: this.#door?.usesAcme ? this.#door : undefined,
         management: this.#management,
-        problems: () => this.#options.upkeep?.addresses.problems ?? [],
         probeCluster: sharedClusterProbe(),
+        problems: () => this.#options.upkeep?.problems ?? [],
         publicUrl: this.#door?.origin,
         httpsCertificates: () => this.#door?.certificates() ?? [],
         sealingSecret,
@@ -321,6 +328,16 @@ export class ParleyServer {
         onFatal,
       },
     );
+  }
+
+  #createProbes(bucket: BucketPort | undefined, provider: SignOn | undefined): Probes {
+    const smtp = this.#smtp;
+    return {
+      bucket: bucket && (() => probeBucket(bucket)),
+      mail: smtp && (() => smtp.probe()),
+      identity_provider: provider?.probe,
+      https: this.#door?.probe,
+    };
   }
 
   #createBucket(): BucketPort | undefined {

@@ -257,6 +257,10 @@ export interface Secrets {
   protect(purpose: string, text: string, caller: Caller): Promise<string>;
   /** Undefined if it was changed, or sealed under another key. */
   open(purpose: string, sealed: string): string | undefined;
+  /** The same, for what `protect` has made. */
+  unprotect(purpose: string, sealed: string): string | undefined;
+  /** Encrypts all factors with the newest secret, and ends all links. It can be repeated. */
+  reseal(caller: Caller): Promise<void>;
   /** The period, now or next to now, for which an authenticator app shows this code; 0 = none. */
   stepOf(secret: string, code: string): number;
 }

@@ -39,7 +39,7 @@ const acme = section({
   retry: v.optional(
     about(
       seconds(1, 86_400),
-      "The pause between two orders for one name. After its first two failures it is shorter.",
+      "The pause between two orders for one name. It is shorter after the first two failures, and grows from the fourth on.",
     ),
     "15min",
   ),

@@ -20,7 +20,12 @@ import type {
   Replica,
   ServiceLoad,
 } from "@parley/chat/service";
-import { fingerprintOf, SEALING_SETTING } from "@parley/chat/service";
+import {
+  fingerprintOf,
+  SEALING_SETTING,
+  type SealingText,
+  sealingSecretsIn,
+} from "@parley/chat/service";
 import {
   type Clock,
   type ClusterMetrics,
@@ -66,8 +71,14 @@ export class ChatNode {
   constructor(config: NodeConfig, ports: NodePorts) {
     const { stateVersion = STATE_VERSION, setupTokenHash = new Uint8Array() } = config;
     const accessCache = this.#accessCache;
-    const sealing = !config.isWitness && { [SEALING_SETTING]: fingerprintOf(ports.sealingSecret) };
-    const settings = { ...config.settings, ...sealing };
+    const withSealing = {
+      ...config.settings,
+      // Each hello reads it anew, since a rotation changes it.
+      get [SEALING_SETTING]() {
+        return fingerprintOf(sealingSecretsIn(ports.sealingSecret)[0]);
+      },
+    };
+    const settings = config.isWitness ? { ...config.settings } : withSealing;
     this.#node = new ClusterNode(
       { ...config, stateVersion, settings, recordFields: { setupTokenHash } },
       {
@@ -168,11 +179,15 @@ export class ChatNode {
 }
 
 /** A team without a secret hears nothing of it, unless the chat needs one. */
-function sealingProbe(chat: ChatService, clock: Clock, secret = ""): Probes["sealing_secret"] {
+function sealingProbe(
+  chat: ChatService,
+  clock: Clock,
+  text?: SealingText,
+): Probes["sealing_secret"] {
   return async () => {
     const deadlineMs = clock.monotonicMs() + LIMITS.requestTimeoutMsMax;
     const problem = await chat.secrets.problem({ identity: undefined, remote: "", deadlineMs });
-    return problem === undefined && secret === "" ? undefined : { problem };
+    return problem === undefined && sealingSecretsIn(text)[0] === "" ? undefined : { problem };
   };
 }
 

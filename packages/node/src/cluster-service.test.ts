@@ -19,12 +19,12 @@ import { describe, expect, it, test } from "vitest";
 import { codeAt, FACTOR_SECRET } from "../../chat/test/support/company.ts";
 import { quietLogger, TestSink, World } from "../../chat/test/support/server-world.ts";
 import { ClusterService } from "./cluster-service.ts";
-import type { ManagementPort } from "./management.ts";
+import type { ManagementPort, SecretsPorts } from "./management.ts";
 import { Operators } from "./operators.ts";
 
 const EMPTY = new Uint8Array();
 
-interface Options {
+interface Options extends SecretsPorts {
   readonly requiresLogin?: boolean;
   readonly logger?: Logger;
   readonly management?: ManagementPort;
@@ -45,6 +45,8 @@ function serviceOf(world: World, options: Options = {}): ClusterService {
     operators,
     chat: world.service,
     management: options.management,
+    orders: options.orders,
+    ownSecrets: options.ownSecrets,
     // Membership has a real cluster in test/members.integration.test.ts.
     snapshots: {
       take: (minRevision) => {
@@ -220,23 +222,31 @@ test("an operator, but no owner, makes somebody the owner, and the audit log has
   expect((await world.call("getAccount", {}, ann.token)).account?.owner).toBe(false);
 });
 
-test.each(["createJoinToken", "revokeJoinTokens", "getSettings", "setSettings"] as const)(
-  "P10: %s takes an operator, and the owner's sign-in is not enough",
-  async (method) => {
-    const world = await World.upgraded();
-    const ann = await world.register("ann");
-    const reached = () => Promise.reject(new ParleyError("LIMIT_REACHED", "it was let through"));
-    const service = serviceOf(world, { management: { [method]: reached } as never });
-    const outcome = async (token: string, more = {}) =>
-      (await world.failure(service[method](EMPTY, { ...contextOf(world, token), ...more }))).reason;
-    const certificate = { kind: "trusted", role: "operator", name: "ops" };
-    expect(await outcome("")).toBe("UNAUTHENTICATED");
-    expect(await outcome(ann.token)).toBe("PERMISSION_DENIED");
-    expect(await outcome("", { certificate })).toBe("LIMIT_REACHED");
-    const renewal = service.renewCertificate(EMPTY, { ...contextOf(world), certificate } as never);
-    expect((await world.failure(renewal)).reason).toBe("CERTIFICATE_REFUSED");
-  },
-);
+test.each([
+  "rotateSecrets",
+  "getRotation",
+  "installSecrets",
+  "orderCertificates",
+  "getCertificateOrders",
+  "createJoinToken",
+  "revokeJoinTokens",
+  "getSettings",
+  "setSettings",
+] as const)("P10: %s takes an operator, and the owner's sign-in is not enough", async (method) => {
+  const world = await World.upgraded();
+  const ann = await world.register("ann");
+  const reached = () => Promise.reject(new ParleyError("LIMIT_REACHED", "it was let through"));
+  const port = { [method]: reached, install: reached } as never;
+  const service = serviceOf(world, { management: port, orders: port, ownSecrets: port });
+  const outcome = async (token: string, more = {}) =>
+    (await world.failure(service[method](EMPTY, { ...contextOf(world, token), ...more }))).reason;
+  const certificate = { kind: "trusted", role: "operator", name: "ops" };
+  expect(await outcome("")).toBe("UNAUTHENTICATED");
+  expect(await outcome(ann.token)).toBe("PERMISSION_DENIED");
+  expect(await outcome("", { certificate })).toBe("LIMIT_REACHED");
+  const renewal = service.renewCertificate(EMPTY, { ...contextOf(world), certificate } as never);
+  expect((await world.failure(renewal)).reason).toBe("CERTIFICATE_REFUSED");
+});
 
 test("P10: only an operator holds the state version, and may do so twice", async () => {
   const world = await World.upgraded();
@@ -263,6 +273,9 @@ describe("P10: what changes the cluster, or holds all of it, takes an operator, 
     | "holdStateVersion"
     | "moveFiles"
     | "checkFiles"
+    | "installSecrets"
+    | "orderCertificates"
+    | "getCertificateOrders"
     | keyof ManagementPort
   >;
   // A method that is added to the proto is missing here until somebody says who may call it.

@@ -53,7 +53,7 @@ import {
 import { type BackupOrigin, type SnapshotSource, streamBackup } from "./backup.ts";
 import { checkSomeFiles } from "./files/check.ts";
 import { Move } from "./files/move.ts";
-import { type ManagementPort, ManagementService } from "./management.ts";
+import { type ManagementPort, ManagementService, type SecretsPorts } from "./management.ts";
 import type { Operators } from "./operators.ts";
 import { describeOperator, type Operator } from "./operators.ts";
 import { changeRecord } from "./records.ts";
@@ -67,7 +67,7 @@ const ADDRESS = /^(\[[0-9A-Fa-f:.]{2,45}\]|[A-Za-z0-9._-]{1,253}):\d{1,5}$/;
 /** Backups at once; each reads a snapshot from the disk. */
 const BACKUPS_MAX = 2;
 
-export interface ClusterServiceParts {
+export interface ClusterServiceParts extends SecretsPorts {
   readonly replica: Replica;
   readonly chatStore: ChatReads;
   readonly clock: Clock;

@@ -12,7 +12,7 @@ import type { ClusterConfig, ClusterPorts } from "@parley/cluster";
 import type { HttpsCertificate, StatusResponse } from "@parley/protocol";
 import type { Probed } from "@parley/protocol/health";
 import type { Probes } from "./dependencies/monitor.ts";
-import type { ManagementPort } from "./management.ts";
+import type { ManagementPort, SecretsPorts } from "./management.ts";
 
 export interface NodeConfig extends Omit<ClusterConfig, "stateVersion" | "recordFields"> {
   readonly tuning: NodeTuning;
@@ -31,6 +31,7 @@ export interface NodeConfig extends Omit<ClusterConfig, "stateVersion" | "record
 export interface NodePorts
   extends Omit<ClusterPorts, "machine" | "store">,
     Pick<ServiceParts, "provider" | "mail" | "bucket" | "appsRefusal" | "publicUrl">,
+    SecretsPorts,
     SealingConfig {
   readonly management?: ManagementPort | undefined;
   readonly httpsCertificates?: (() => HttpsCertificate[]) | undefined;

@@ -9,23 +9,33 @@ import {
   CreateJoinTokenRequest,
   CreateJoinTokenResponse,
   decodeUntrusted,
+  GetCertificateOrdersResponse,
+  GetRotationResponse,
   GetSettingsResponse,
+  InstallSecretsRequest,
+  InstallSecretsResponse,
   JoinRequest,
   JoinResponse,
+  OrderCertificatesRequest,
+  OrderCertificatesResponse,
   ParleyError,
   type RemoveServerRequest,
   RenewCertificateRequest,
   RenewCertificateResponse,
   RevokeJoinTokensRequest,
   RevokeJoinTokensResponse,
+  RotateSecretsResponse,
   SetSettingsRequest,
   SetSettingsResponse,
+  untranslated,
 } from "@parley/protocol";
 import type { Operator, Operators } from "./operators.ts";
 
 export interface ManagementPort {
   createJoinToken(request: CreateJoinTokenRequest): Promise<CreateJoinTokenResponse>;
   revokeJoinTokens(request: RevokeJoinTokensRequest): Promise<RevokeJoinTokensResponse>;
+  rotateSecrets(): Promise<void>;
+  getRotation(): Promise<GetRotationResponse>;
   join(request: JoinRequest): Promise<JoinResponse>;
   /** `nodeId` is what the caller's certificate says. */
   renewCertificate(
@@ -38,7 +48,21 @@ export interface ManagementPort {
   setSettings(request: SetSettingsRequest): Promise<SetSettingsResponse>;
 }
 
-interface Parts {
+interface OrdersPort {
+  orderCertificates(request: OrderCertificatesRequest): Promise<OrderCertificatesResponse>;
+  getCertificateOrders(): Promise<GetCertificateOrdersResponse>;
+}
+
+export interface SecretsPorts {
+  /** Of every managed server, also of a witness. */
+  readonly ownSecrets?:
+    | { install(request: InstallSecretsRequest): Promise<InstallSecretsResponse> }
+    | undefined;
+  /** Of every data node that uses ACME, also in a cluster from one file. */
+  readonly orders?: OrdersPort | undefined;
+}
+
+interface Parts extends SecretsPorts {
   readonly management?: ManagementPort | undefined;
   readonly operators: Operators;
   readonly isWitness?: boolean;
@@ -91,6 +115,53 @@ export class ManagementService {
       throw new ParleyError("CERTIFICATE_REFUSED", "This needs a node's valid certificate.");
     const reply = await this.#port.renewCertificate(Number(certificate.name), request);
     return RenewCertificateResponse.encode(reply).finish();
+  }
+
+  async rotateSecrets(_: Uint8Array, context: CallContext): Promise<Uint8Array> {
+    await this.#change("rotateSecrets", context, (port) => port.rotateSecrets());
+    return RotateSecretsResponse.encode({}).finish();
+  }
+
+  async getRotation(_: Uint8Array, context: CallContext): Promise<Uint8Array> {
+    checkHasServers(await this.#parts.operators.identify(context));
+    return GetRotationResponse.encode(await this.#port.getRotation()).finish();
+  }
+
+  async installSecrets(bytes: Uint8Array, context: CallContext): Promise<Uint8Array> {
+    const request = decodeUntrusted(InstallSecretsRequest, bytes, CLIENT_FRAME_BOUNDS);
+    const { operators, ownSecrets } = this.#parts;
+    return await operators.perform("installSecrets", context, async (operator) => {
+      checkHasServers(operator);
+      if (ownSecrets === undefined)
+        throw denied(untranslated("This server was not set up by `init` or `join`."));
+      return InstallSecretsResponse.encode(await ownSecrets.install(request)).finish();
+    });
+  }
+
+  async orderCertificates(bytes: Uint8Array, context: CallContext): Promise<Uint8Array> {
+    const request = decodeUntrusted(OrderCertificatesRequest, bytes, CLIENT_FRAME_BOUNDS);
+    return await this.#parts.operators.perform("orderCertificates", context, async (operator) => {
+      checkHasServers(operator);
+      const reply = await this.#orders.orderCertificates(request);
+      this.#parts.audit(operator, "orderCertificates", context);
+      return OrderCertificatesResponse.encode(reply).finish();
+    });
+  }
+
+  async getCertificateOrders(_: Uint8Array, context: CallContext): Promise<Uint8Array> {
+    checkHasServers(await this.#parts.operators.identify(context));
+    return GetCertificateOrdersResponse.encode(await this.#orders.getCertificateOrders()).finish();
+  }
+
+  get #orders(): OrdersPort {
+    const { orders, isWitness } = this.#parts;
+    if (isWitness === true) throw witnessError();
+    if (orders !== undefined) return orders;
+    throw denied(
+      untranslated(
+        "This server orders no certificates. It has no `https` section, has your own certificate, or is a trial.",
+      ),
+    );
   }
 
   get #port(): ManagementPort {

@@ -11,6 +11,7 @@ export const COVERAGE = [
   "duplicates-submitted",
   "ids-reused-refused",
   "codes-spent",
+  "factors-resealed",
   "messages-expired",
   "admin-acts",
   "messages-imported",

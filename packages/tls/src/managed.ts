@@ -1,19 +1,42 @@
 // The certificates of servers that `parley cluster init` and `join` have set up.
+import { createPrivateKey } from "node:crypto";
 import type { ServerFolder } from "@parley/config/managed";
-import { certify, type Issued, issue, readAuthority } from "./issue.ts";
+import { parseCertificates } from "./chain.ts";
+import {
+  type Authority,
+  certify,
+  type Issued,
+  issue,
+  makeAuthority,
+  readAuthority,
+} from "./issue.ts";
 
 const DAYS = 365;
+export const AUTHORITY_DAYS = 20 * 365;
 /** So that commands on the server's own machine can check it. */
 const LOCAL_NAMES = ["localhost", "127.0.0.1"];
 
-/** Signs with the authority's key, which every data node has. */
+/** The one whose key a data node has. During a rotation, it trusts another too. */
+export async function signingAuthority(folder: ServerFolder): Promise<Authority> {
+  const key = folder.read("authorityKey");
+  const trusted = parseCertificates(folder.read("authority"));
+  const own = trusted.find((one) => one.checkPrivateKey(createPrivateKey(key)));
+  if (own !== undefined) return await readAuthority(own.toString(), key);
+  throw new Error(`${folder.pathOf("authorityKey")} does not match ${folder.pathOf("authority")}`);
+}
+
+export async function makeNextAuthority(folder: ServerFolder): Promise<Authority> {
+  const { cluster } = await signingAuthority(folder);
+  return await makeAuthority(cluster, { days: AUTHORITY_DAYS });
+}
+
 export async function certifyNode(
-  folder: ServerFolder,
+  signer: ServerFolder | Authority,
   id: number,
   hosts: readonly string[],
   publicKey: Uint8Array,
 ): Promise<string> {
-  const authority = await readAuthority(folder.read("authority"), folder.read("authorityKey"));
+  const authority = "cluster" in signer ? signer : await signingAuthority(signer);
   const subject = {
     role: "node",
     name: String(id),
@@ -25,6 +48,5 @@ export async function certifyNode(
 
 /** For one command of somebody who can read the folder. */
 export async function certifyOperator(folder: ServerFolder, name: string): Promise<Issued> {
-  const authority = await readAuthority(folder.read("authority"), folder.read("authorityKey"));
-  return await issue(authority, { role: "operator", name }, [], { days: 1 });
+  return await issue(await signingAuthority(folder), { role: "operator", name }, [], { days: 1 });
 }

@@ -101,6 +101,12 @@ export class NodeTls {
     if (hasChanged || this.#isWaiting) this.#takeUp(hasChanged);
   }
 
+  /** For files that this process has just changed. Throws if they cannot be used. */
+  reload(): void {
+    readTlsMaterial(this.#files, this.#owner, Date.now());
+    this.#takeUp(true);
+  }
+
   #takeUp(isFirstTry: boolean): void {
     this.#isWaiting = false;
     try {

@@ -145,6 +145,8 @@ class Team {
     const before = await Promise.all(running.map((n) => this.serial(n)));
     expect(before).not.toContain(undefined);
     await this.point(order);
+    // The failures since the fault have made the pause long.
+    await this.net.server(running[0] ?? 0).ask("order-certificates", "--wait", "1");
     for (const n of running) {
       const isNew = async () => ![undefined, ...before].includes(await this.serial(n));
       await until(isNew, `a new certificate at ${n}`);
@@ -222,7 +224,7 @@ describe("a chat under one name", { timeout: 1_200_000 }, () => {
     });
   }
 
-  test("the manual's floating address moves to a machine that is ready", async (context) => {
+  test("the manual's floating address moves to a machine that can write", async (context) => {
     context.skip(!existsSync("/usr/sbin/keepalived"), "it needs keepalived");
     const FLOATING = 100;
     const team = await Team.on([1, 2, 3], context);

@@ -6,6 +6,7 @@ export const OPERATOR: Catalog = [
   ["cluster: token revoke-tokens show-settings apply-settings", () => import("./management.ts")],
   ["cluster: doctor", () => import("./doctor.ts")],
   ["cluster: hold-version release-version", () => import("./state-version.ts")],
+  ["cluster: rotate-secrets order-certificates", () => import("./secrets.ts")],
   ["cluster: init-pod", () => import("./init-pod.ts")],
   ["cluster: move-files", () => import("./files.ts")],
   ["cluster: status leader", () => import("./status.ts")],

@@ -20,14 +20,13 @@ import { writePrivately } from "@parley/platform/files";
 import { ownAddresses } from "@parley/platform/own-addresses";
 import { UsageError } from "@parley/platform/usage-error";
 import { makeAuthority, newKey, publicKeyOf } from "@parley/tls/issue";
-import { certifyNode } from "@parley/tls/managed";
+import { AUTHORITY_DAYS, certifyNode } from "@parley/tls/managed";
 import type { InitFlags } from "./commands.ts";
 import { checkEmpty, checkPorts } from "./machine.ts";
 import { chatLink } from "./own-server.ts";
 import { checkSamePlace, listeningNotes, newPlace, privateAddressNotes } from "./place.ts";
 import { askStarted, checkService, currentStatus, start, stayIf } from "./service.ts";
 
-const AUTHORITY_DAYS = 20 * 365;
 const TOKEN_MS = 24 * 60 * 60 * 1_000;
 
 export async function init(flags: InitFlags): Promise<void> {

@@ -46,9 +46,7 @@ export async function join(flags: JoinFlags): Promise<void> {
   const folder = new ServerFolder(flags.data);
   if (!flags.foreground) checkService(folder);
   if (!folder.has("config")) checkEmpty(folder);
-  if (
-    folder.has("authority") ? pinOf(folder.read("authority")) !== token.pin : folder.has("config")
-  )
+  if (folder.has("authority") ? !folder.pins.includes(token.pin) : folder.has("config"))
     throw new UsageError(
       `${folder.path} has a server of another cluster. Nothing was changed. If that one was a mistake, set it aside with \`parley cluster reset\`.`,
     );

@@ -12,7 +12,7 @@ import { isLoopback } from "@parley/platform/addresses";
 import { codeOf } from "@parley/platform/errors";
 import { listenOn } from "@parley/platform/listen";
 import type { NodeTls } from "@parley/tls";
-import { callerCertificate } from "@parley/tls";
+import { callerCertificate, hasIssued, parseCertificates } from "@parley/tls";
 import { systemClock } from "../system/clock.ts";
 import { isOwnSocket } from "./socket-owner.ts";
 
@@ -85,6 +85,8 @@ export class Gate {
   readonly #adopted = new WeakSet<Socket>();
   readonly #tlsServer: TlsServer | undefined;
   readonly #warnings: RareWarnings;
+  /** A handshake that began before `closeUntrusted` still ends under the former authorities. */
+  #checksIssuers = false;
 
   constructor(options: GateOptions) {
     this.#options = options;
@@ -131,6 +133,20 @@ export class Gate {
   close(): void {
     if (this.#server.listening) this.#server.close();
     for (const { socket } of this.#connections.values()) socket.destroy();
+  }
+
+  /** Ends the connections whose certificates no present authority has issued itself. */
+  closeUntrusted(): void {
+    this.#checksIssuers = true;
+    for (const connection of this.#connections.values())
+      if (this.#hasFormerIssuer(connection)) connection.socket.destroy();
+  }
+
+  #hasFormerIssuer({ socket, certificate }: Pick<Connection, "socket" | "certificate">): boolean {
+    if (!this.#checksIssuers || certificate?.kind !== "trusted") return false;
+    const shown = (socket as TLSSocket).getPeerX509Certificate();
+    const authorities = parseCertificates(this.#options.tls?.material.ca ?? "");
+    return shown === undefined || !authorities.some((one) => hasIssued(one, shown));
   }
 
   destroyConnection(peer: string): void {
@@ -254,7 +270,8 @@ export class Gate {
       this.#warnings.warn("certificate", { remote: socket.remoteAddress }, message);
     }
     this.#track(peer, { ...connection, socket, certificate });
-    this.#awaitPreface(socket, "h2", connection.timer);
+    if (this.#hasFormerIssuer({ socket, certificate })) socket.destroy();
+    else this.#awaitPreface(socket, "h2", connection.timer);
   }
 
   #awaitPreface(socket: Socket, protocol: "h2" | "h2c", timer: NodeJS.Timeout): void {

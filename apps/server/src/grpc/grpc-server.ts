@@ -74,6 +74,11 @@ export class GrpcServer {
     this.#gate.adopt(socket);
   }
 
+  /** See `Gate.closeUntrusted`. */
+  closeUntrusted(): void {
+    this.#gate.closeUntrusted();
+  }
+
   close(): void {
     this.health.set(false);
     this.#engine.forceShutdown();

@@ -1,10 +1,14 @@
 // One order at an ACME authority (RFC 8555), with an HTTP-01 challenge.
+import { X509Certificate } from "node:crypto";
 import { reasonOf } from "@parley/platform/errors";
 import { retryAfterMsOf } from "@parley/platform/outgoing";
 import acme from "acme-client";
 import type { Pair } from "./certificates.ts";
+import type { ExposedKey } from "./issued.ts";
 
 const REQUEST_MS_MAX = 30_000;
+/** RFC 5280, 5.3.1. */
+const KEY_COMPROMISE = 1;
 const POLLING = { backoffAttempts: 12, backoffMin: 500, backoffMax: 10_000 };
 
 export class AuthorityError extends Error {
@@ -29,7 +33,7 @@ acme.axios.interceptors.response.use((response) => {
     headers: { "retry-after": headers["retry-after"], date: headers.date },
   });
   throw new AuthorityError(
-    `the authority answered ${status}: ${data?.detail ?? "try later"}`,
+    `the authority answered ${status}: ${String(data?.detail ?? "try later").replace(/\.$/, "")}.`,
     pauseMs,
   );
 });
@@ -70,9 +74,46 @@ export async function order(
   } catch (cause) {
     await published;
     if (cause instanceof AuthorityError) throw cause;
-    const advice = published
-      ? "Check that the name leads only to this cluster's running data nodes, and that their port 80 is open."
-      : `Check that the leader can reach ${directoryUrl}.`;
+    const advice = !isRefusal(cause)
+      ? `Check that the leader can reach ${directoryUrl}.`
+      : published
+        ? "Check that the name leads only to this cluster's running data nodes, and that their port 80 is open."
+        : "The authority has refused the order, so check the `https` section.";
     throw new AuthorityError(`${reasonOf(cause).replace(/\.$/, "")}. ${advice}`);
   }
+}
+
+/** The authority has answered, and has not asked to try later. */
+export function isRefusal(cause: unknown): boolean {
+  return !(cause instanceof AuthorityError) && !Object(cause).isAxiosError;
+}
+
+/** The library revokes only by an account's key. This is its untyped call beneath. */
+interface WithApi {
+  readonly api: {
+    apiResourceRequest(
+      resource: string,
+      payload: object,
+      codes: number[],
+      options: object,
+    ): Promise<unknown>;
+  };
+}
+
+/**
+ * Revokes a certificate by its own key, which proves the compromise (RFC 8555, 7.6). An account is
+ * deactivated, since for weeks it could get further certificates without a challenge.
+ */
+export async function revoke({ directory: directoryUrl, key, cert }: ExposedKey): Promise<void> {
+  const client = new acme.Client({ directoryUrl, accountKey: key, ...POLLING });
+  if (cert === undefined) {
+    await client.createAccount({ onlyReturnExisting: true, contact: [] });
+    await client.updateAccount({ status: "deactivated" });
+    return;
+  }
+  const certificate = new X509Certificate(cert).raw.toString("base64url");
+  const { api } = client as unknown as WithApi;
+  await api.apiResourceRequest("revokeCert", { certificate, reason: KEY_COMPROMISE }, [200], {
+    includeJwsKid: false,
+  });
 }

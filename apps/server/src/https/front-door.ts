@@ -6,25 +6,34 @@ import { type HttpsConfig, httpsOrigin, nameOfNode } from "@parley/config";
 import type { LeaderJob } from "@parley/jobs";
 import type { ChatJobHost } from "@parley/node/jobs";
 import { attempt, reasonOf } from "@parley/platform/errors";
-import { type HttpsCertificate, MemberRole } from "@parley/protocol";
+import {
+  type GetCertificateOrdersResponse,
+  type HttpsCertificate,
+  MemberRole,
+  type OrderCertificatesRequest,
+  type OrderCertificatesResponse,
+} from "@parley/protocol";
 import { HttpError } from "../http/exchange.ts";
 import type { Route } from "../http/route.ts";
 import { SealedRecord } from "../records.ts";
+import { describeAttempt, NO_ATTEMPT } from "./attempts.ts";
 import { type Loaded, loaded, ownCertificate, type Pair } from "./certificates.ts";
-import { type Issued, NOTHING_ISSUED, Orders, type OrdersParts } from "./orders.ts";
+import { type Issued, NOTHING_ISSUED, withRequests } from "./issued.ts";
+import { askAddresses, findObstacle } from "./name-check.ts";
+import { needsOrder, Orders, type OrdersParts } from "./orders.ts";
 
 const RELOAD_MS = 1_000;
 
 export class FrontDoor {
   readonly #config: HttpsConfig;
-  readonly #secret: string;
+  readonly #secret: () => string;
   readonly #loaded = new WeakMap<Pair, Loaded | undefined>();
   #own: { readonly loaded: Loaded; readonly atMs: number; readonly problem: string } | undefined;
   #host: ChatJobHost | undefined;
   #records: Pick<OrdersParts, "issued" | "challenges"> | undefined;
 
   /** Throws a CertificateError if the operator's own certificate can't be used. */
-  constructor(config: HttpsConfig, sealingSecret: string) {
+  constructor(config: HttpsConfig, sealingSecret: () => string) {
     this.#config = config;
     this.#secret = sealingSecret;
     const own = ownCertificate(config);
@@ -33,6 +42,10 @@ export class FrontDoor {
 
   get origin(): string {
     return httpsOrigin(this.#config);
+  }
+
+  get usesAcme(): boolean {
+    return this.#own === undefined;
   }
 
   /** For a TLS server. Any other name, or none, gets the node's own certificate. */
@@ -55,14 +68,18 @@ export class FrontDoor {
     this.#host = host;
     this.#records = { issued, challenges };
     const names = (running: boolean) => this.#names(running);
+    const check = async (name: string) => {
+      const answers = await askAddresses(name, this.#config.redirect_port);
+      return findObstacle(name, answers, host.members.status().clusterId);
+    };
     return {
       kind: "leader",
       name: "https",
       plural: "HTTPS certificates",
       results: ["issued", "failed"],
-      hasWork: () =>
-        this.#own === undefined && host.accessCache.stateVersion >= STATE_VERSION_0_4_0,
-      begin: (turn) => new Orders({ acme: this.#config.acme, issued, challenges, names }, turn),
+      hasWork: () => this.usesAcme && host.accessCache.stateVersion >= STATE_VERSION_0_4_0,
+      begin: (turn) =>
+        new Orders({ acme: this.#config.acme, issued, challenges, names, check }, turn),
     };
   };
 
@@ -98,9 +115,30 @@ export class FrontDoor {
         expiresAtMs === 0
           ? `The certificate is not for ${name}. Add *.${this.#config.domain} to it.`
           : this.#own?.problem;
-      const problem = this.#own ? ofOwn : this.#records?.issued.value.attempts[name]?.problem;
+      const last = this.#records?.issued.value.attempts[name] ?? NO_ATTEMPT;
+      const problem = this.#own ? ofOwn : describeAttempt(last);
       return { name, expiresAtMs, problem: problem ?? "" };
     });
+  }
+
+  /** The name of a server that is down is left out, since its order would fail. */
+  async orderCertificates({ force }: OrderCertificatesRequest): Promise<OrderCertificatesResponse> {
+    let names: string[] = [];
+    await this.#records?.issued.change((before) => {
+      const isWanted = (name: string) =>
+        force || needsOrder(before.pairs[name], this.#config.acme, Date.now());
+      names = this.#names(true).filter(isWanted);
+      return withRequests(before, names);
+    });
+    return { names };
+  }
+
+  async getCertificateOrders(): Promise<GetCertificateOrdersResponse> {
+    const { attempts = {} } = (await this.#records?.issued.change((same) => same)) ?? {};
+    const ordering = this.#names(false).filter(
+      (name) => attempts[name]?.isRequested ?? attempts[name] === undefined,
+    );
+    return { certificates: this.certificates(), ordering };
   }
 
   /** Only the chat's own name counts. Without a node's, a page just takes longer to move. */

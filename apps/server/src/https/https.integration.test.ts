@@ -1,6 +1,7 @@
 // tests/browser/cluster/front-door.test.ts has a real authority, which knows no rate limits.
 
-import { writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -17,8 +18,11 @@ import { startServer } from "../../../../tests/harness/running-server.ts";
 import { TestAuthority } from "../../../../tests/harness/test-authority.ts";
 import { askNode } from "../../../command/src/connect/cluster-client.ts";
 import { PEER_PREFACE } from "../grpc/gate.ts";
+import { describeAttempt, NO_ATTEMPT } from "./attempts.ts";
 import { isDue, loaded } from "./certificates.ts";
-import { type Issued, NOTHING_ISSUED, Orders } from "./orders.ts";
+import { type Issued, NOTHING_ISSUED, withRequests } from "./issued.ts";
+import { type Answer, findObstacle } from "./name-check.ts";
+import { Orders } from "./orders.ts";
 
 const DOMAIN = "chat.example.org";
 const DAY_MS = 24 * 60 * 60 * 1_000;
@@ -40,8 +44,12 @@ test("a cluster from one file serves its own certificate, also to gRPC, and relo
     await renew(folder);
   });
   onTestFinished(() => server.stop());
-  const shown = async () => {
-    const met = await handshake(`127.0.0.1:${port}`, { servername: DOMAIN, ca: outer.ca }, 20_000);
+  const shown = async (more = {}) => {
+    const met = await handshake(
+      `127.0.0.1:${port}`,
+      { servername: DOMAIN, ca: outer.ca, ...more },
+      20_000,
+    );
     return typeof met === "string" ? met : (met.errorCode ?? met.certificate?.toString().trim());
   };
   const renewed = await renew(server.folder);
@@ -76,6 +84,13 @@ test("a cluster from one file serves its own certificate, also to gRPC, and relo
   writeFileSync(join(server.folder, "own.key"), "half a key");
   await expect.poll(() => server.log.join(), { timeout: 90_000 }).toContain("can't be used");
   expect(await shown()).toBe(renewed);
+
+  // The node's certificate has an EC key. Some versions of Node prefer it to the name's RSA key.
+  const rsa = `req -x509 -newkey rsa:2048 -nodes -keyout own.key -out own.crt -subj /CN=${DOMAIN}`;
+  execFileSync("openssl", rsa.split(" "), { cwd: server.folder, stdio: "ignore" });
+  const selfSigned = readFileSync(join(server.folder, "own.crt"), "utf8").trim();
+  for (const maxVersion of ["TLSv1.2", "TLSv1.3"])
+    await expect.poll(() => shown({ ca: selfSigned, maxVersion })).toBe(selfSigned);
 });
 
 test("a certificate is due with a third of its time left", async () => {
@@ -87,11 +102,19 @@ test("a certificate is due with a third of its time left", async () => {
   ]);
 });
 
-test("failed orders pause for longer, and a rate limit holds for the next leader too", async () => {
-  let [nowMs, asked, headers] = [Date.now(), 0, {}];
+const OURS: Answer = { kind: "server", clusterId: "ours", nodeId: 1, address: "192.0.2.1" };
+const FOREIGN: Answer = { ...OURS, clusterId: "restored" };
+const CLOSED: Answer = { kind: "unreachable", code: "ECONNREFUSED", address: "192.0.2.2" };
+const OTHER_PROGRAM: Answer = { kind: "unknown", status: 404, address: "192.0.2.3" };
+
+/** At an authority that fails each order. Each step is another leader's. */
+async function failingOrders(answers: Answer[]) {
+  const world = { answers, names: [DOMAIN], status: 503, headers: {} };
+  let nowMs = Date.UTC(2030, 0, 1);
+  let asked = 0;
   const authority = createServer((_, response) => {
     asked += 1;
-    response.writeHead("retry-after" in headers ? 429 : 503, headers).end();
+    response.writeHead(world.status, world.headers).end();
   });
   onTestFinished(() => void authority.close());
   const directory = `http://127.0.0.1:${await listenOn(authority, { host: "127.0.0.1", port: 0 })}`;
@@ -99,17 +122,70 @@ test("failed orders pause for longer, and a rate limit holds for the next leader
     value: NOTHING_ISSUED,
     change: async (change: (before: Issued) => Issued) => (issued.value = change(issued.value)),
   };
-  const parts = { acme: { directory, retry: 900 }, issued, names: () => ["localhost"] };
+  const check = async (name: string) =>
+    findObstacle(name, name === DOMAIN ? world.answers : [], "ours");
+  const parts = { acme: { directory, retry: 900 }, issued, names: () => world.names, check };
   const turn = { host: { clock: { wallMs: () => nowMs } }, warn() {}, count() {} };
-  /** Each step is another leader's. */
-  const secondsToNextOrder = async () => {
-    const [before, fromMs] = [asked, nowMs];
-    for (; asked === before; nowMs += 1_000) await new Orders(parts as never, turn as never).step();
-    nowMs -= 1_000;
-    return (nowMs - fromMs) / 1_000;
+  const secondsToOrder = async (secondsMax = 30_000) => {
+    const before = asked;
+    for (let seconds = 0; seconds < secondsMax; seconds += 10, nowMs += 10_000) {
+      await new Orders(parts as never, turn as never).step();
+      if (asked > before) return seconds;
+    }
+    return "none";
   };
-  for (const seconds of [0, 10, 60, 900]) expect(await secondsToNextOrder()).toBe(seconds);
-  headers = { "retry-after": "7200" };
-  for (const seconds of [900, 7_200]) expect(await secondsToNextOrder()).toBe(seconds);
-  expect(issued.value.attempts.localhost?.problem).toContain("answered 429");
+  const problem = () => describeAttempt(issued.value.attempts[DOMAIN] ?? NO_ATTEMPT);
+  const request = () => issued.change((before) => withRequests(before, [DOMAIN]));
+  return { world, authority, secondsToOrder, problem, request };
+}
+
+test("pauses grow to six hours, and end when a member joins or an operator asks", async () => {
+  const { world, secondsToOrder, problem, request } = await failingOrders([OURS]);
+  expect(await secondsToOrder()).toBe(0);
+  expect(problem()).toContain("The next order follows at 2030-01-01 00:00:10 UTC.");
+  for (const seconds of [10, 60, 900, 1_800, 3_600, 7_200, 14_400, 21_600, 21_600])
+    expect(await secondsToOrder()).toBe(seconds);
+  await request();
+  expect(await secondsToOrder()).toBe(0);
+  world.names = [DOMAIN, "n2"];
+  expect(await secondsToOrder()).toBe(0);
+  // A restart is no join.
+  for (world.names of [[DOMAIN], [DOMAIN, "n2"]]) expect(await secondsToOrder(600)).toBe("none");
+});
+
+test("a rate limit holds for the next leader, and also when a member joins", async () => {
+  const { world, secondsToOrder, problem } = await failingOrders([OURS]);
+  Object.assign(world, { status: 429, headers: { "retry-after": "7200" } });
+  await secondsToOrder();
+  world.names = [DOMAIN, "n2"];
+  expect(await secondsToOrder()).toBe(7_200);
+  expect(problem()).toContain("answered 429");
+});
+
+test.each([
+  ["has no address", [], "none"],
+  ["a server of another cluster", [FOREIGN], "none"],
+  ["a server of another cluster", [OURS, FOREIGN], 900],
+  ["does not answer as this cluster", [OTHER_PROGRAM], 900],
+  ["192.0.2.2, which the leader can't reach", [OURS, CLOSED], 900],
+  ["192.0.2.2, which the leader can't reach", [CLOSED], 60],
+])(
+  "an order waits, and follows once the name is right: %s (%#)",
+  async (text, answers, seconds) => {
+    const { world, secondsToOrder, problem } = await failingOrders(answers);
+    expect(await secondsToOrder()).toBe(seconds);
+    expect(problem()).toContain(text);
+    world.answers = [OURS];
+    expect(await secondsToOrder()).toBe(0);
+  },
+);
+
+test("the network is blamed only if the authority has not answered", async () => {
+  const { world, authority, secondsToOrder, problem } = await failingOrders([OURS]);
+  world.status = 400;
+  await secondsToOrder();
+  expect(problem()).toContain("has refused the order");
+  authority.close().closeAllConnections();
+  await secondsToOrder(20);
+  expect(problem()).toContain("Check that the leader can reach");
 });

@@ -2,39 +2,25 @@
 // name has an order of its own, so none depends on a dead node. The challenge is replicated before
 // the authority is told, so whichever node it asks can answer.
 import { X509Certificate } from "node:crypto";
-import { lookup } from "node:dns/promises";
 import type { HttpsConfig } from "@parley/config";
 import type { Steps, Turn } from "@parley/jobs";
 import { reasonOf } from "@parley/platform/errors";
 import type { SealedRecord } from "../records.ts";
+import {
+  type Attempt,
+  afterCheck,
+  afterFailure,
+  afterJoin,
+  isCheckDue,
+  NO_ATTEMPT,
+  type Timing,
+} from "./attempts.ts";
 import { isDue, type Pair } from "./certificates.ts";
+import type { Issued } from "./issued.ts";
+import type { Obstacle } from "./name-check.ts";
 
 /** For the followers to apply the challenge. */
 const SPREAD_MS = 1_000;
-/** Let's Encrypt's longest rate limit lasts a week. */
-const PAUSE_MS_MAX = 8 * 24 * 60 * 60 * 1_000;
-/** Of `acme.retry`. With its default, that stays within Let's Encrypt's five failures an hour. */
-const FIRST_PAUSES = [1 / 90, 1 / 15];
-const LOOKUP_PAUSE = 1 / 30;
-
-/** The last order for a name. */
-interface Attempt {
-  /** Empty if it has succeeded. */
-  readonly problem: string;
-  /** Failures in a row. A name without an address is never ordered, so that is none. */
-  readonly failures: number;
-  readonly nextAtMs: number;
-}
-
-export interface Issued {
-  readonly directory: string;
-  readonly accountKey: string;
-  /** One from another directory, such as a staging one, serves until it has been replaced. */
-  readonly pairs: Readonly<Record<string, Pair & { readonly directory: string }>>;
-  readonly attempts: Readonly<Record<string, Attempt>>;
-}
-
-export const NOTHING_ISSUED: Issued = { directory: "", accountKey: "", pairs: {}, attempts: {} };
 
 export interface OrdersParts {
   readonly acme: HttpsConfig["acme"];
@@ -43,11 +29,24 @@ export interface OrdersParts {
   readonly challenges: SealedRecord<Readonly<Record<string, string>>>;
   /** The chat's own first, and of the nodes only those that are `running`. */
   names(running: boolean): string[];
+  check(name: string): Promise<Obstacle | undefined>;
+}
+
+export function needsOrder(
+  pair: Issued["pairs"][string] | undefined,
+  acme: HttpsConfig["acme"],
+  nowMs: number,
+): boolean {
+  if (pair?.directory !== acme.directory) return true;
+  const leadMs = acme.renew_before && 1_000 * acme.renew_before;
+  return isDue(new X509Certificate(pair.cert), nowMs, leadMs);
 }
 
 export class Orders implements Steps {
   readonly #parts: OrdersParts;
   readonly #turn: Turn;
+  /** When each name was last checked, and each exposed key's revocation was last tried. */
+  readonly #triedAtMs = new Map<string, number>();
 
   constructor(parts: OrdersParts, turn: Turn) {
     this.#parts = parts;
@@ -56,50 +55,90 @@ export class Orders implements Steps {
 
   async step(): Promise<void> {
     const { issued, names, acme } = this.#parts;
-    const { directory } = acme;
-    if (issued.value.directory !== directory) {
-      const accountKey = await (await import("./acme.ts")).newKey();
-      await issued.change((before) => ({ ...before, directory, accountKey, attempts: {} }));
-    }
-    const due = names(true).filter((name) => this.#isDue(name));
+    await this.#ensureAccountKey();
+    await this.#noteJoins();
+    await this.#revokeOneKey();
+    const timing = this.#timing;
+    const due = names(true).filter((name) =>
+      needsOrder(issued.value.pairs[name], acme, timing.nowMs),
+    );
     this.#turn.waiting = due.length;
+    const checkedAtMs = (name: string) => this.#triedAtMs.get(name) ?? 0;
     // Whichever has waited longest, so that a name which keeps failing holds up no other.
-    const inTurn = due.toSorted((x, y) => this.#nextAtMs(x) - this.#nextAtMs(y));
-    const name = inTurn.find((one) => !this.#isPaused(one));
-    if (name !== undefined) await this.#order(name);
+    const name = due
+      .toSorted((x, y) => checkedAtMs(x) - checkedAtMs(y))
+      .find((one) => isCheckDue(this.#attemptOf(one), checkedAtMs(one), timing));
+    if (name === undefined) return;
+    this.#triedAtMs.set(name, timing.nowMs);
+    const obstacle = await this.#parts.check(name);
+    const next = afterCheck(this.#attemptOf(name), obstacle, this.#timing);
+    await (next === "order" ? this.#order(name, obstacle) : this.#store(name, next));
   }
 
-  get #nowMs(): number {
-    return Math.floor(this.#turn.host.clock.wallMs());
+  get #timing(): Timing {
+    const nowMs = Math.floor(this.#turn.host.clock.wallMs());
+    return { nowMs, retryMs: 1_000 * this.#parts.acme.retry };
   }
 
-  #isDue(name: string): boolean {
+  #attemptOf(name: string): Attempt {
+    return this.#parts.issued.value.attempts[name] ?? NO_ATTEMPT;
+  }
+
+  async #ensureAccountKey(): Promise<void> {
     const { issued, acme } = this.#parts;
-    const pair = issued.value.pairs[name];
-    if (pair?.directory !== acme.directory) return true;
-    const leadMs = acme.renew_before && 1_000 * acme.renew_before;
-    return isDue(new X509Certificate(pair.cert), this.#nowMs, leadMs);
+    const { directory } = acme;
+    if (issued.value.directory === directory && issued.value.accountKey !== "") return;
+    const accountKey = await (await import("./acme.ts")).newKey();
+    await issued.change((before) => {
+      const all = Object.entries(before.attempts);
+      const kept = all.filter(([, one]) => one.isRequested || before.directory === directory);
+      return { ...before, directory, accountKey, attempts: Object.fromEntries(kept) };
+    });
   }
 
-  #nextAtMs(name: string): number {
-    return this.#parts.issued.value.attempts[name]?.nextAtMs ?? 0;
+  async #noteJoins(): Promise<void> {
+    const { issued, names } = this.#parts;
+    const running = names(true);
+    const wasSeen = (name: string) => issued.value.seen?.includes(name);
+    if (running.every(wasSeen)) return;
+    const seen = names(false).filter((name) => running.includes(name) || wasSeen(name));
+    await issued.change((before) => {
+      const attempts = Object.entries(before.attempts).map(([name, one]) => [name, afterJoin(one)]);
+      return { ...before, seen, attempts: Object.fromEntries(attempts) };
+    });
   }
 
-  #isPaused(name: string): boolean {
-    const leftMs = this.#nextAtMs(name) - this.#nowMs;
-    // A pause that lies far ahead was set by a wrong clock.
-    return leftMs > 0 && leftMs < PAUSE_MS_MAX;
-  }
-
-  async #order(name: string): Promise<void> {
-    const { issued, challenges, acme } = this.#parts;
-    const { accountKey, attempts } = issued.value;
-    const failures = attempts[name]?.failures ?? 0;
-    const after = (share = 1) => this.#nowMs + 1_000 * acme.retry * share;
-    if (!(await lookup(name).catch(() => undefined))) {
-      const problem = `${name} has no address. Add its DNS record.`;
-      return await this.#store(name, { problem, failures, nextAtMs: after(LOOKUP_PAUSE) });
+  async #revokeOneKey(): Promise<void> {
+    const { issued } = this.#parts;
+    const { nowMs, retryMs } = this.#timing;
+    const inUse = Object.values(issued.value.pairs).map(({ key }) => key);
+    const exposed = issued.value.exposed?.find(
+      ({ key }) => !inUse.includes(key) && nowMs - (this.#triedAtMs.get(key) ?? 0) >= retryMs,
+    );
+    if (exposed === undefined) return;
+    this.#triedAtMs.set(exposed.key, nowMs);
+    const { revoke, isRefusal } = await import("./acme.ts");
+    const what = exposed.cert
+      ? `the old certificate for ${new X509Certificate(exposed.cert).subjectAltName}`
+      : "the old ACME account";
+    try {
+      await revoke(exposed);
+      this.#turn.host.logger.info({ event: "https" }, `revoked ${what}`);
+    } catch (cause) {
+      this.#turn.warn(`can't revoke ${what}: ${reasonOf(cause)}`);
+      if (!isRefusal(cause)) return;
     }
+    await issued.change((before) => ({
+      ...before,
+      exposed: before.exposed?.filter(({ key }) => key !== exposed.key) ?? [],
+    }));
+  }
+
+  async #order(name: string, obstacle: Obstacle | undefined): Promise<void> {
+    const { issued, challenges, acme } = this.#parts;
+    const { accountKey } = issued.value;
+    // A rotation has dropped it during this step.
+    if (accountKey === "") return;
     const { order, AuthorityError } = await import("./acme.ts");
     try {
       const pair = await order({ ...acme, accountKey, name }, async (token, answer) => {
@@ -107,22 +146,22 @@ export class Orders implements Steps {
         await this.#turn.sleep(SPREAD_MS);
       });
       // To a wrong clock, the new certificate is due too.
-      await this.#store(name, { problem: "", failures: 0, nextAtMs: after() }, pair);
+      const { nowMs, retryMs } = this.#timing;
+      await this.#store(name, { ...NO_ATTEMPT, nextAtMs: nowMs + retryMs }, pair);
       this.#turn.count("issued");
       this.#turn.host.logger.info({ event: "https" }, `got a certificate for ${name}`);
     } catch (cause) {
       if (!(cause instanceof AuthorityError)) throw cause;
       this.#turn.count("failed");
-      const problem = `${name}: ${reasonOf(cause)}`;
-      const nextAtMs = Math.max(after(FIRST_PAUSES[failures]), this.#nowMs + cause.retryAfterMs);
-      await this.#store(name, { problem, failures: failures + 1, nextAtMs });
+      const refusal = { problem: `${name}: ${cause.message}`, retryAfterMs: cause.retryAfterMs };
+      await this.#store(name, afterFailure(this.#attemptOf(name), refusal, obstacle, this.#timing));
     }
   }
 
   /** It also forgets the names of removed servers. */
   async #store(name: string, attempt: Attempt, pair?: Pair): Promise<void> {
     const { issued, acme } = this.#parts;
-    const isNews = attempt.problem !== (issued.value.attempts[name]?.problem ?? "");
+    const isNews = attempt.problem !== this.#attemptOf(name).problem;
     if (isNews && attempt.problem !== "") this.#turn.warn(attempt.problem);
     const names = this.#parts.names(false);
     const kept = <T>(all: Record<string, T>) =>

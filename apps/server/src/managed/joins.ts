@@ -10,6 +10,7 @@ import {
   MemberRole,
   ParleyError,
   type StatusResponse,
+  untranslated,
 } from "@parley/protocol";
 import { hasRole, type Newcomer } from "./growth.ts";
 
@@ -26,18 +27,35 @@ interface Token {
   readonly usedBy?: Admitted;
 }
 
+/** How far a rotation of secrets has got. Being in this record, it can exclude joins. */
+export interface Rotation {
+  readonly step: "prepare" | "switch" | "finish" | "reseal";
+  /** Of the new authority. Until all members have it, each new leader makes another. */
+  readonly pin: string;
+  /** The members' new certificates, by their ids. */
+  readonly certificates: Readonly<Record<number, string>>;
+  /** What the step waits for; empty = nothing. */
+  readonly problem: string;
+}
+
 export interface Joins {
   readonly tokens: readonly Token[];
   readonly newcomers: readonly Admitted[];
   /** No id is given twice, so a removed server's certificate never names a member. */
   readonly lastId: number;
+  readonly rotation?: Rotation | undefined;
 }
 
 export const NO_JOINS: Joins = { tokens: [], newcomers: [], lastId: 0 };
 
 const hashOf = (secret: string | Uint8Array) => hash("sha256", secret);
 
+export function rotationError(): ParleyError {
+  return denied(untranslated("The cluster is replacing its secrets. Try again afterwards."));
+}
+
 export function withToken(joins: Joins, secret: string, nowMs: number, ttlMs: number): Joins {
+  if (joins.rotation !== undefined) throw rotationError();
   const secretHash = hashOf(secret);
   const others = joins.tokens.filter(
     (one) => one.expiresAtMs > nowMs && one.secretHash !== secretHash,
@@ -126,6 +144,7 @@ export function updated(
     .map((one) => (isMember(one.id) ? { ...one, isAdded: true } : one));
   const isKnown = (id: number) => isMember(id) || newcomers.some((one) => one.id === id);
   return {
+    ...joins,
     // A removed server must not come back with its token.
     tokens: joins.tokens.filter(({ usedBy }) => usedBy === undefined || isKnown(usedBy.id)),
     newcomers,

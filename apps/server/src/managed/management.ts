@@ -22,25 +22,32 @@ import { parseAddress } from "@parley/platform/addresses";
 import { reasonOf } from "@parley/platform/errors";
 import { whyClosed } from "@parley/platform/listen";
 import {
+  type GetRotationResponse,
+  type InstallSecretsRequest,
+  type InstallSecretsResponse,
   type JoinRequest,
   type JoinResponse,
+  type Member,
   MemberRole,
   ParleyError,
   type Reason,
   type RemoveServerRequest,
   type SetSettingsRequest,
   type SharedSettings,
+  untranslated,
 } from "@parley/protocol";
-import { certifyNode } from "@parley/tls/managed";
+import { certifyNode, certifyOperator, signingAuthority } from "@parley/tls/managed";
 import { secretsOf } from "../access/given-secrets.ts";
 import { ownCertificate } from "../https/certificates.ts";
 import { SealedRecord } from "../records.ts";
+import { askMember } from "./ask-member.ts";
 import { backupWarnings } from "./backup-warnings.ts";
 import { hasRole, nextChange, nextVoter, removalSteps, waitsForVote } from "./growth.ts";
 import {
   checkSignature,
   type Joins,
   NO_JOINS,
+  rotationError,
   tokenFor,
   updated,
   withNewcomer,
@@ -48,7 +55,10 @@ import {
   withoutTokens,
   withToken,
 } from "./joins.ts";
+import type { OwnSecrets } from "./own-secrets.ts";
+import { resealState } from "./resealing.ts";
 import { pauseWarning, settingsRevision } from "./rollout.ts";
+import { RotationSteps, whyNoRotation, withRotation } from "./rotation.ts";
 
 const {
   MEMBER_ROLE_LEARNER: LEARNER,
@@ -66,7 +76,8 @@ const UNREMARKABLE: readonly Reason[] = ["OUTCOME_UNKNOWN", "CHANGE_IN_PROGRESS"
 export class Management implements ManagementPort {
   readonly #folder: ServerFolder;
   readonly #self: ServerNode;
-  readonly #secret: string;
+  readonly #secret: () => string;
+  readonly #own: OwnSecrets;
   #attached:
     | {
         host: ChatJobHost;
@@ -75,7 +86,13 @@ export class Management implements ManagementPort {
       }
     | undefined;
 
-  constructor(folder: ServerFolder, self: ServerNode, sealingSecret: string) {
+  constructor(
+    folder: ServerFolder,
+    self: ServerNode,
+    sealingSecret: () => string,
+    own: OwnSecrets,
+  ) {
+    this.#own = own;
     this.#folder = folder;
     this.#self = self;
     this.#secret = sealingSecret;
@@ -103,7 +120,14 @@ export class Management implements ManagementPort {
       hasWork: () => host.accessCache.stateVersion >= STATE_VERSION_0_4_0,
       begin: async (turn) => {
         await settings.change((stored) => stored ?? this.#folder.settings);
-        return { step: () => this.#grow(turn) };
+        const rotation = new RotationSteps({
+          folder: this.#folder,
+          joins,
+          members: () => host.members.status().members,
+          send: (member, request) => this.#sendSecrets(member, request),
+          reseal: () => resealState(host, this.#secret),
+        });
+        return { step: () => rotation.step().then(() => this.#grow(turn)) };
       },
     };
   };
@@ -116,7 +140,7 @@ export class Management implements ManagementPort {
     return {
       token: formatJoinToken({
         secret,
-        pin: pinOf(this.#folder.read("authority")),
+        pin: pinOf((await signingAuthority(this.#folder)).certificate),
         members: this.#dataNodes(),
       }),
     };
@@ -131,6 +155,42 @@ export class Management implements ManagementPort {
       return after;
     });
     return { count };
+  }
+
+  async rotateSecrets(): Promise<void> {
+    const { host, joins } = this.#serving;
+    await joins.change((before) => {
+      if (before.rotation !== undefined) return before;
+      const why = whyNoRotation(before, host.members.status());
+      if (why !== undefined) throw denied(untranslated(`Nothing was changed. ${why}`));
+      return withRotation(before);
+    });
+  }
+
+  async getRotation(): Promise<GetRotationResponse> {
+    const { rotation } = await this.#serving.joins.change((same) => same);
+    return { running: rotation !== undefined, problem: rotation?.problem ?? "" };
+  }
+
+  /** For `status`, without the last full stop. A recovery can leave a rotation half done. */
+  get problems(): string[] {
+    const rotation = this.#attached?.joins.value.rotation;
+    if (rotation === undefined && !this.#own.isRotating) return [];
+    const remedy = rotation
+      ? rotation.problem || "The leader is at it"
+      : "Run `parley cluster rotate-secrets`";
+    return [`its secrets are not all replaced yet. ${remedy.replace(/\.$/, "")}`];
+  }
+
+  /** Behind NAT, a server may not reach its own address. */
+  async #sendSecrets(
+    { id, address }: Member,
+    request: InstallSecretsRequest,
+  ): Promise<InstallSecretsResponse> {
+    if (id === this.#self.id) return await this.#own.install(request);
+    const { certificate: cert, key } = await certifyOperator(this.#folder, `n${this.#self.id}`);
+    const tls = { ca: this.#folder.read("authority"), cert, key };
+    return await askMember(address, "installSecrets", request, tls);
   }
 
   async join(request: JoinRequest): Promise<JoinResponse> {
@@ -171,12 +231,14 @@ export class Management implements ManagementPort {
     return {
       ...withoutSecrets,
       authorityKey: this.#folder.read("authorityKey"),
-      sealingSecret: this.#secret,
+      sealingSecret: this.#secret(),
       settings,
     };
   }
 
   async renewCertificate(nodeId: number, { publicKey }: { publicKey: Uint8Array }) {
+    // The old authority must not lead to a certificate of the new one.
+    if (this.#own.isRotating) throw rotationError();
     const { host, joins } = this.#serving;
     const known = [...host.members.status().members, ...joins.value.newcomers];
     const place = parseAddress(known.find(({ id }) => id === nodeId)?.address ?? "");

@@ -2,16 +2,14 @@
 // it itself, even after it has expired. A witness has no authority's key, and asks a member.
 
 import { X509Certificate } from "node:crypto";
-import { promisify } from "node:util";
 import type { ServerNode } from "@parley/config";
 import type { ServerFolder } from "@parley/config/managed";
 import { isWildcard } from "@parley/platform/addresses";
 import { attempt } from "@parley/platform/errors";
-import type { RenewCertificateRequest, RenewCertificateResponse } from "@parley/protocol";
+import type { RenewCertificateRequest } from "@parley/protocol";
 import { namesHost } from "@parley/tls";
 import { isDue } from "../https/certificates.ts";
-
-const ASK_MS_MAX = 10_000;
+import { askMember } from "./ask-member.ts";
 
 /** Resolves with whether it has renewed. The running server takes up the new file by itself. */
 export async function renewIfDue(
@@ -30,7 +28,10 @@ export async function renewIfDue(
     : Promise.any(members.map((address) => ask(folder, address, { publicKey }))).catch(
         ({ errors }) => Promise.reject(errors[0] ?? new Error("it knows no member")),
       );
-  folder.write("certificate", await signed);
+  const certificate = await signed;
+  // A rotation may have replaced the key meanwhile.
+  if (!present.raw.equals(new X509Certificate(folder.read("certificate")).raw)) return false;
+  folder.write("certificate", certificate);
   return true;
 }
 
@@ -45,22 +46,10 @@ async function ask(
   address: string,
   request: RenewCertificateRequest,
 ): Promise<string> {
-  const { channelSecurity, hostOf } = await import("@parley/client/grpc");
-  const { ClusterClient } = await import("@parley/protocol/services");
   const tls = {
     ca: folder.read("authority"),
     cert: folder.read("certificate"),
     key: folder.read("key"),
   };
-  const { credentials, options } = channelSecurity(hostOf(address), tls);
-  const client = new ClusterClient(address, credentials, { ...options });
-  try {
-    const renew = promisify(client.renewCertificate as CallableFunction);
-    const reply: RenewCertificateResponse = await renew.call(client, request, {
-      deadline: Date.now() + ASK_MS_MAX,
-    });
-    return reply.certificate;
-  } finally {
-    client.close();
-  }
+  return (await askMember(address, "renewCertificate", request, tls)).certificate;
 }

@@ -10,6 +10,7 @@ import { ServerFolder } from "@parley/config/managed";
 import { attempt, reasonOf } from "@parley/platform/errors";
 import { AddressWatch } from "./address-watch.ts";
 import { Management } from "./management.ts";
+import { OwnSecrets } from "./own-secrets.ts";
 import { renewIfDue } from "./renewal.ts";
 import { fingerprintOf, SettingsRollout, SHARED_SETTINGS } from "./rollout.ts";
 
@@ -19,14 +20,17 @@ const RENEWAL_LOOK_MS = 60 * 60 * 1_000;
 export class Upkeep {
   readonly settings: SettingsRollout;
   readonly addresses: AddressWatch;
+  readonly secrets: OwnSecrets;
   readonly #folder: ServerFolder;
   readonly #self: ServerNode;
   readonly #logger: Logger;
   #management: Management | undefined;
   #members: string | undefined;
+  #renewalProblems: string[] = [];
 
   constructor(configFile: string, self: ServerNode, logger: Logger) {
     this.#folder = new ServerFolder(dirname(configFile));
+    this.secrets = new OwnSecrets(this.#folder, self);
     this.#self = self;
     this.#logger = logger;
     this.settings = new SettingsRollout({
@@ -38,6 +42,12 @@ export class Upkeep {
     this.addresses = new AddressWatch(this.#folder, self, logger);
   }
 
+  /** Sentences about this server, without their last full stop. */
+  get problems(): string[] {
+    const ofRotation = this.#management?.problems ?? [];
+    return [...this.addresses.problems, ...this.#renewalProblems, ...ofRotation];
+  }
+
   /** For `status`, which shows where the nodes differ. */
   get comparedSettings(): Record<string, string> {
     if (this.#self.isWitness) return {};
@@ -45,9 +55,9 @@ export class Upkeep {
   }
 
   /** For each start of the server. A witness admits nobody. */
-  newManagement(sealingSecret: string): Management | undefined {
+  newManagement(sealingSecret: () => string): Management | undefined {
     if (!this.#self.isWitness)
-      this.#management = new Management(this.#folder, this.#self, sealingSecret);
+      this.#management = new Management(this.#folder, this.#self, sealingSecret, this.secrets);
     return this.#management;
   }
 
@@ -55,7 +65,11 @@ export class Upkeep {
     try {
       if (await renewIfDue(this.#folder, this.#self, members))
         this.#logger.info({ event: "certificates" }, "renewed this node's certificate");
+      this.#renewalProblems = [];
     } catch (cause) {
+      this.#renewalProblems = [
+        `it can't renew its certificate (${reasonOf(cause)}). Correct that, and restart it or wait an hour`,
+      ];
       this.#logger.warn(
         { event: "certificates" },
         `can't renew this node's certificate yet: ${reasonOf(cause)}`,

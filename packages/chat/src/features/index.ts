@@ -34,6 +34,7 @@ import { PEOPLE_FEATURE } from "./identity/people.ts";
 import { PREFERENCES_FEATURE } from "./identity/preferences.ts";
 import { PROFILE_FEATURE } from "./identity/profile.ts";
 import { REGISTRATION_FEATURE } from "./identity/registration.ts";
+import { RESEALING_FEATURE } from "./identity/resealing.ts";
 import { ROLES_FEATURE } from "./identity/roles.ts";
 import { PROVISIONING_FEATURE } from "./identity/scim.ts";
 import { SECOND_FACTOR_FEATURE } from "./identity/second-factor.ts";
@@ -138,6 +139,7 @@ const LISTED: readonly Feature[] = [
   ROOM_RULES_FEATURE,
   USER_GROUPS_FEATURE,
   SECOND_FACTOR_FEATURE,
+  RESEALING_FEATURE,
   SIGN_ON_FEATURE,
   DEVICES_FEATURE,
   EMAIL_FEATURE,

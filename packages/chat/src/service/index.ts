@@ -16,6 +16,7 @@ export type {
   Replica,
   TypingListener,
 } from "./replica.ts";
+export { formatSealingSecrets, type SealingText, sealingSecretsIn } from "./sealing-secrets.ts";
 export { fingerprintOf, SEALING_SETTING, type SealingConfig } from "./seals.ts";
 export type { SessionHandler } from "./session.ts";
 export { shuttingDown } from "./session-registry.ts";

@@ -1,12 +1,19 @@
 // Seals texts with AES-GCM. The key is in the state, so that it needs no setting up. Second factors
 // get a secret from the operator on top, so that a copy of the data or a backup can't open them.
+
 import { createCipheriv, createDecipheriv, createHmac } from "node:crypto";
 import { Secret, TOTP } from "otpauth";
 import { NOBODY } from "../actor.ts";
 import type { AskedNode, Caller, Secrets } from "../asked-node.ts";
 import { denied } from "../checks.ts";
-import { CACHED_SEAL_KEY, factorPurpose, newestFactors } from "../features/identity/index.ts";
+import {
+  CACHED_SEAL_KEY,
+  factorPurpose,
+  factorsAfter,
+  newestFactors,
+} from "../features/identity/index.ts";
 import { invariant } from "../invariant.ts";
+import { type SealingText, sealingSecretsIn } from "./sealing-secrets.ts";
 
 const CIPHER = "aes-256-gcm";
 const NONCE_BYTES = 12;
@@ -17,7 +24,7 @@ export const SEALING_SETTING = "sealing_secret";
 
 export interface SealingConfig {
   /** The part of the key that the operator keeps outside the state. */
-  readonly sealingSecret?: string | undefined;
+  readonly sealingSecret?: SealingText | undefined;
   /** The fingerprint of a secret that replaces a lost one. */
   readonly acceptedSealingSecret?: string | undefined;
 }
@@ -28,20 +35,27 @@ export function fingerprintOf(secret = ""): string {
   return `fp-${createHmac("sha256", secret).update("fingerprint").digest("hex").slice(0, 6)}`;
 }
 
+type Use = "factors" | "links";
+
 export class Seals implements Secrets {
   readonly #node: AskedNode;
-  readonly #secret: string;
+  readonly #text: SealingText;
   readonly #accepted: string | undefined;
 
   constructor(node: AskedNode, { sealingSecret = "", acceptedSealingSecret }: SealingConfig) {
     this.#node = node;
-    this.#secret = sealingSecret;
+    this.#text = sealingSecret;
     this.#accepted = acceptedSealingSecret;
+  }
+
+  /** The first one encrypts. */
+  get #secrets(): [string, ...string[]] {
+    return sealingSecretsIn(this.#text);
   }
 
   /** Links must work at a node with a wrong secret too. They show nothing that a backup doesn't. */
   seal(purpose: string, text: string, caller: Caller): Promise<string> {
-    return this.#seal(purpose, text, "", caller);
+    return this.#seal("links", purpose, text, "", caller);
   }
 
   async protect(purpose: string, text: string, caller: Caller): Promise<string> {
@@ -49,7 +63,7 @@ export class Seals implements Secrets {
     if ((await this.problem(caller)) !== undefined) {
       throw denied("This server has the wrong sealing secret for second factors. Tell an admin.");
     }
-    return await this.#seal(purpose, text, this.#secret, caller);
+    return await this.#seal("factors", purpose, text, this.#secrets[0], caller);
   }
 
   /**
@@ -57,13 +71,14 @@ export class Seals implements Secrets {
    * none of them needs a secret, the majority of the running nodes does.
    */
   async problem(caller: Caller): Promise<string | undefined> {
-    const own = fingerprintOf(this.#secret);
+    const secrets = this.#secrets;
+    const own = fingerprintOf(secrets[0]);
     const hasKey = CACHED_SEAL_KEY.in(this.#node.accessCache).has(0);
     const factors = hasKey ? await this.#node.reads.ask(newestFactors, {}, caller) : [];
-    const opens = ({ accountId, sealedSecret }: (typeof factors)[number], secret: string) =>
-      this.#open(factorPurpose(accountId), Buffer.from(sealedSecret, "base64url"), secret);
-    const guarded = factors.filter((factor) => opens(factor, "") === undefined);
-    if (guarded.some((factor) => opens(factor, this.#secret) !== undefined)) return undefined;
+    const opens = ({ accountId, sealedSecret }: (typeof factors)[number], tried: string[]) =>
+      this.#open("factors", factorPurpose(accountId), sealedSecret, tried);
+    const guarded = factors.filter((factor) => opens(factor, [""]) === undefined);
+    if (guarded.some((factor) => opens(factor, secrets) !== undefined)) return undefined;
     if (guarded.length > 0 && this.#accepted !== own) {
       return (
         "This server lacks the sealing secret that protects the second factors, so it can't check codes, and adds no factor. " +
@@ -74,13 +89,42 @@ export class Seals implements Secrets {
       .status()
       .members.flatMap(({ differingSettings }) => differingSettings)
       .filter(({ name }) => name === SEALING_SETTING);
-    const others = all.filter(({ value }) => value !== own);
-    if (this.#secret === "" || others.length === 0 || 2 * others.length < all.length)
+    const others = all.filter(({ value }) => !secrets.map(fingerprintOf).includes(value));
+    if (secrets[0] === "" || others.length === 0 || 2 * others.length < all.length)
       return undefined;
     return "This server's sealing secret is not that of most servers, so it adds no second factor. Give all the same sealing_secret_file.";
   }
 
-  async #seal(purpose: string, text: string, secret: string, caller: Caller): Promise<string> {
+  async reseal(caller: Caller): Promise<void> {
+    const node = this.#node;
+    const [current, ...former] = this.#secrets;
+    await node.becomeCurrent(caller);
+    for (let afterId: number | undefined = 0; afterId !== undefined; ) {
+      const question: { accountId: number } = { accountId: afterId };
+      const page = await node.reads.ask(factorsAfter, question, caller);
+      const factors = [];
+      for (const { accountId, revision, sealedSecret: before } of page) {
+        const purpose = factorPurpose(accountId);
+        const text = this.#open("factors", purpose, before, [...former, ""]);
+        if (text === undefined) continue;
+        const sealedSecret = await this.#seal("factors", purpose, text, current, caller);
+        factors.push({ accountId, revision, sealedSecret });
+      }
+      if (factors.length > 0)
+        await node.submit(node.command("resealFactors", { factors }, NOBODY), caller);
+      afterId = page.at(-1)?.accountId;
+    }
+    const seed = node.randomBytes(32);
+    await node.submit(node.command("replaceLinkKeys", { seed }, NOBODY), caller);
+  }
+
+  async #seal(
+    use: Use,
+    purpose: string,
+    text: string,
+    secret: string,
+    caller: Caller,
+  ): Promise<string> {
     const node = this.#node;
     if (!CACHED_SEAL_KEY.in(node.accessCache).has(0)) {
       await node.submit(
@@ -89,15 +133,18 @@ export class Seals implements Secrets {
       );
     }
     const nonce = node.randomBytes(NONCE_BYTES);
-    const cipher = createCipheriv(CIPHER, this.#keyFor(purpose, secret), nonce);
+    const cipher = createCipheriv(CIPHER, this.#keyFor(use, purpose, secret), nonce);
     const parts = [nonce, cipher.update(text), cipher.final(), cipher.getAuthTag()];
     return Buffer.concat(parts).toString("base64url");
   }
 
-  /** What was sealed before the operator added a secret still opens. */
   open(purpose: string, sealed: string): string | undefined {
-    const bytes = Buffer.from(sealed, "base64url");
-    return this.#open(purpose, bytes, this.#secret) ?? this.#open(purpose, bytes, "");
+    return this.#open("links", purpose, sealed, ["", ...this.#secrets]);
+  }
+
+  /** What was sealed before the operator added a secret still opens. */
+  unprotect(purpose: string, sealed: string): string | undefined {
+    return this.#open("factors", purpose, sealed, [...this.#secrets, ""]);
   }
 
   stepOf(secret: string, code: string): number {
@@ -111,19 +158,24 @@ export class Seals implements Secrets {
     return ahead === null ? 0 : TOTP.counter({ timestamp }) + ahead;
   }
 
-  #open(purpose: string, bytes: Buffer, secret: string): string | undefined {
-    try {
-      const [key, nonce] = [this.#keyFor(purpose, secret), bytes.subarray(0, NONCE_BYTES)];
-      const cipher = createDecipheriv(CIPHER, key, nonce, { authTagLength: TAG_BYTES });
-      cipher.setAuthTag(bytes.subarray(-TAG_BYTES));
-      return `${Buffer.concat([cipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES)), cipher.final()])}`;
-    } catch {
-      return undefined;
+  #open(use: Use, purpose: string, sealed: string, secrets: string[]): string | undefined {
+    const bytes = Buffer.from(sealed, "base64url");
+    const nonce = bytes.subarray(0, NONCE_BYTES);
+    for (const secret of secrets) {
+      try {
+        const key = this.#keyFor(use, purpose, secret);
+        const cipher = createDecipheriv(CIPHER, key, nonce, { authTagLength: TAG_BYTES });
+        cipher.setAuthTag(bytes.subarray(-TAG_BYTES));
+        return `${Buffer.concat([cipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES)), cipher.final()])}`;
+      } catch {
+        // It was sealed with another secret.
+      }
     }
+    return undefined;
   }
 
-  #keyFor(purpose: string, secret: string): Buffer {
-    const key = CACHED_SEAL_KEY.in(this.#node.accessCache).get(0);
+  #keyFor(use: Use, purpose: string, secret: string): Buffer {
+    const key = CACHED_SEAL_KEY.in(this.#node.accessCache).get(0)?.[use];
     invariant(key !== undefined, "the state has a key for seals");
     return createHmac("sha256", key).update(`${purpose}\0${secret}`).digest();
   }

@@ -349,6 +349,15 @@ export const samples = {
     },
     weight: RARE,
   },
+  resealFactors: {
+    command: {
+      factors: fc.array(fc.record({ accountId, revision: someId, sealedSecret: text("anew") }), {
+        maxLength: 3,
+      }),
+    },
+    weight: RARE,
+  },
+  replaceLinkKeys: { command: { seed: token }, weight: RARE },
   createSealKey: { command: { key: token }, weight: RARE },
   login: {
     calls: [

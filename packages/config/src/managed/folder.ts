@@ -9,6 +9,7 @@ import { syncDirectoryOf } from "@parley/store/files";
 import { parseDocument, stringify } from "yaml";
 import { CA_FILE, CERTS_FOLDER, CONFIG_FILE, SETTINGS_FILE } from "../defaults.ts";
 import { type ClusterConfig, loadConfig, parseConfig, type ServerNode } from "../load.ts";
+import { pinOf } from "./join-token.ts";
 import { STORED_FILE, settingsDocument } from "./settings.ts";
 
 const FILES = {
@@ -20,6 +21,8 @@ const FILES = {
   authorityKey: `${CERTS_FOLDER}/ca.key`,
   certificate: `${CERTS_FOLDER}/node.crt`,
   key: `${CERTS_FOLDER}/node.key`,
+  rotation: `${CERTS_FOLDER}/rotation.json`,
+  formerPins: `${CERTS_FOLDER}/former-authorities.txt`,
 } as const;
 type Name = keyof typeof FILES;
 
@@ -98,6 +101,12 @@ export class ServerFolder {
 
   get #names(): string[] {
     return existsSync(this.path) ? readdirSync(this.path).filter((one) => !IGNORED.test(one)) : [];
+  }
+
+  /** Of every authority that this server has had. Its own join token names one of them. */
+  get pins(): string[] {
+    const former = this.has("formerPins") ? this.read("formerPins").trim().split("\n") : [];
+    return [...former, pinOf(this.read("authority"))];
   }
 
   load(): ClusterConfig {

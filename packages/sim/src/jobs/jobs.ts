@@ -33,6 +33,7 @@ import { Bucket, FILES_LEAVE } from "./bucket.ts";
 import { CHORE_RECOVERY_MS, Chore } from "./chore.ts";
 import { Receivers } from "./receivers.ts";
 import { Relay } from "./relay.ts";
+import { resealerOn } from "./resealer.ts";
 
 const LOOK_US = 50_000;
 /** How long after the last fault all tasks must be done. */
@@ -121,6 +122,7 @@ export class Jobs {
       filesJob(Number.NEGATIVE_INFINITY),
       (host) => this.bucket.moverOn(host),
       retentionJob,
+      (host) => resealerOn(host, this.#parts, () => this.#receivers.isCalm),
       (host) => this.#relay.jobOn(name, host),
       (host) => {
         this.#hosts.set(name, host);

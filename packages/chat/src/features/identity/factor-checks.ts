@@ -107,7 +107,7 @@ export async function proofOf(
   if (recoveryHashesOf(factor).includes(hexOf(recoveryHash)))
     return { factorRevision, step: 0, recoveryHash };
   checkNotPaused(factor, node.wallMs());
-  const secret = node.secrets.open(factorPurpose(accountId), factor.sealedSecret);
+  const secret = node.secrets.unprotect(factorPurpose(accountId), factor.sealedSecret);
   if (secret === undefined) {
     throw new ParleyError("WRONG_CODE", texts.noSecret);
   }

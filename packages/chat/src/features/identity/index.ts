@@ -62,6 +62,7 @@ export { createPerson, noteOrigin, ORIGINS, originOf, Source } from "./origins.t
 export { saveWithLink } from "./passwords.ts";
 export { roomPreferenceEvent } from "./preferences.ts";
 export { checkLanguage, profileOf } from "./profile.ts";
+export { factorsAfter } from "./resealing.ts";
 export { resolve } from "./resolver.ts";
 export { pauseEmail, pauseEmailUnless } from "./revocation.ts";
 export { type Lookup, provisionedGroups, provisionedPeople } from "./scim.ts";

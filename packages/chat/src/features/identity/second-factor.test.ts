@@ -2,6 +2,8 @@ import { expect, test } from "vitest";
 import { codeAt, FACTOR_SECRET } from "../../../test/support/company.ts";
 import { World, type WorldOptions } from "../../../test/support/server-world.ts";
 import { team } from "../../../test/support/team.ts";
+import { formatSealingSecrets } from "../../service/sealing-secrets.ts";
+import { CACHED_BOTS } from "./bot-store.ts";
 
 const BOB = { username: "bob", password: "bob-password" };
 const RECOVERY = "ABCD-EFGH-IJKL-MNOP";
@@ -94,6 +96,33 @@ test("a node with another sealing secret knows it, and adds no factor unless it 
       true,
     );
   }
+});
+
+test("after resealing, only the new secret opens a factor, and no earlier link or ticket works", async () => {
+  let text = "old";
+  const { world, ann, logIn } = await withFactor({ sealingSecret: () => text });
+  const caller = { identity: undefined, remote: "", deadlineMs: Number.MAX_SAFE_INTEGER };
+  const { secrets, authentication, accessCache } = world.service.node;
+  await ann.call("createBot", { name: "deploy" });
+  const [botId = 0] = CACHED_BOTS.in(accessCache).keys();
+  const ticket = Buffer.from("ticket");
+  const sealBoth = async () => {
+    const link = await world.clock.finish(secrets.seal("link", "text", caller));
+    const seal = authentication.sealOf(botId, ticket) ?? ticket;
+    return () => [secrets.open("link", link), authentication.isSealed(botId, ticket, seal)];
+  };
+  const logInWith = async (...all: string[]) => {
+    text = formatSealingSecrets(all);
+    await world.clock.advance(30_000);
+    return await logIn(codeAt(world));
+  };
+  const openEarlier = await sealBoth();
+  expect(await logInWith("new", "old")).toBe("ok");
+  await world.clock.finish(secrets.reseal(caller));
+  expect(openEarlier()).toEqual([undefined, false]);
+  expect((await sealBoth())()).toEqual(["text", true]);
+  expect(await logInWith("old")).toContain("lacks the secret");
+  expect(await logInWith("new")).toBe("ok");
 });
 
 test("once it is required, those without it have a day", async () => {

@@ -7,6 +7,7 @@ import { checkSecretHash, denied, ensure, invalid } from "../../checks.ts";
 import { erasedWithAccount, type Feature, impersonal } from "../../feature.ts";
 import { internalCommand, write } from "../../operation.ts";
 import { onlyRow, Table, text } from "../../sql/table.ts";
+import type { AccessChange } from "../../state/changes.ts";
 import type { ApplyContext } from "../../state/context.ts";
 import type { AccountRow } from "../../state/tables.ts";
 import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
@@ -29,11 +30,24 @@ import {
 import { checkPasswordUnchanged, refuseOversizedPassword, resolveSignInName } from "./sign-ins.ts";
 import { texts } from "./texts.ts";
 
-const SEAL_KEY = new Table("seal_key", { tag: 106, columns: { id: onlyRow, secret: text } });
+export const SEAL_KEY = new Table("seal_key", {
+  tag: 106,
+  columns: {
+    id: onlyRow,
+    secret: text,
+    /** Empty until the secrets are first replaced. Links use `secret` until then. */
+    linkSecret: text,
+  },
+  addedFrom: "linkSecret",
+});
 /** Under the key 0, in hex. */
-export const CACHED_SEAL_KEY = new CachedMap<string>("seal key");
+export const CACHED_SEAL_KEY = new CachedMap<Record<"factors" | "links", string>>("seal key");
 
-const SEALED: Line = { what: "The sealed secret", bytesMax: 256 };
+export function sealKeyChange({ secret, linkSecret }: typeof SEAL_KEY.blank): AccessChange {
+  return CACHED_SEAL_KEY.change(0, { factors: secret, links: linkSecret || secret });
+}
+
+export const SEALED: Line = { what: "The sealed secret", bytesMax: 256 };
 const RECOVERY_CODES_MAX = 10;
 
 const addSecondFactor = write("addSecondFactor", {
@@ -119,8 +133,9 @@ const createSealKey = internalCommand("createSealKey", {
   check: ({ key }) => checkSecretHash(key),
   apply({ db, changes }, { key }) {
     if (db.get(SEAL_KEY.byKey, 1) !== undefined) return;
-    db.insert(SEAL_KEY, { id: 1, secret: hexOf(key) });
-    changes.push(CACHED_SEAL_KEY.change(0, hexOf(key)));
+    const row = { id: 1, secret: hexOf(key), linkSecret: "" };
+    db.insert(SEAL_KEY, row);
+    changes.push(sealKeyChange(row));
   },
 });
 
@@ -130,8 +145,7 @@ export const SECOND_FACTOR_FEATURE: Feature = {
     ...[storedFactor, newestFactors, countWrongCode, createSealKey],
   ],
   tables: [erasedWithAccount(FACTORS), impersonal(SEAL_KEY)],
-  cached: ({ db }) =>
-    db.all(SEAL_KEY.byKey, 1).map(({ secret }) => CACHED_SEAL_KEY.change(0, secret)),
+  cached: ({ db }) => db.all(SEAL_KEY.byKey, 1).map(sealKeyChange),
   onAccountCreated: shortenWeakSignIns,
   onAccountRoleChanged: shortenWeakSignIns,
 };

@@ -1,0 +1,136 @@
+// Replacing the cluster's secrets, and ordering HTTPS certificates. The leader does both, so these
+// commands only ask and wait. One that is killed changes nothing about that.
+import { setTimeout as delay } from "node:timers/promises";
+import type { ClusterConfig } from "@parley/config";
+import { reasonOf } from "@parley/platform/errors";
+import { UsageError } from "@parley/platform/usage-error";
+import { asOperator } from "../connect/kinds.ts";
+import { asItsOperator } from "../connect/own-server.ts";
+import { wholeUnits } from "../framework/arguments.ts";
+import { type Commands, flag, option } from "../framework/entry.ts";
+import { printLines } from "../text/lines.ts";
+import { askedToChange, change } from "./membership.ts";
+
+const POLL_MS = 500;
+const WAIT = option(
+  "--wait <seconds>",
+  "how long to wait for the result",
+  wholeUnits("seconds", 1, 86_400),
+).or(300);
+
+type Asked = ReturnType<typeof askedToChange>;
+
+/**
+ * Asks until `look` finds nothing to wait for. Resolves with what it still waits for when the time
+ * is up. An error is waited out too, since a leader may be lost.
+ */
+async function waitFor(
+  look: () => Promise<string | undefined>,
+  seconds: number,
+): Promise<string | undefined> {
+  const untilMs = performance.now() + 1_000 * seconds;
+  for (; ; await delay(POLL_MS)) {
+    const awaited = await look().catch(reasonOf);
+    if (awaited === undefined || performance.now() > untilMs) return awaited;
+  }
+}
+
+/** Resolves with what has gone wrong; empty if each name has its new certificate. */
+async function awaitOrders(
+  from: Asked,
+  names: readonly string[],
+  seconds: number,
+): Promise<string> {
+  let problems: string[] = [];
+  const awaited = await waitFor(async () => {
+    const { certificates, ordering } = await change(from, "getCertificateOrders", {});
+    problems = certificates
+      .filter(({ name }) => names.includes(name))
+      .map(({ problem }) => problem);
+    const open = ordering.filter((name) => names.includes(name));
+    return open.length === 0 ? undefined : `The orders for ${open.join(", ")} go on.`;
+  }, seconds);
+  return [...problems, awaited].filter(Boolean).join("\n");
+}
+
+/** What a data node's disk holds that the cluster can't replace. */
+function leftToReplace({ mail, signOn, files, backup, https }: ClusterConfig): string[] {
+  return [
+    mail?.username && "the mail server's password or OAuth secret",
+    signOn && "the identity provider's client secret",
+    files && "the keys of the files' bucket",
+    backup && "the keys of the backups' bucket, if they go to one",
+    https?.key_file && "your own HTTPS certificate and its key",
+    "the signing secrets of apps that have a request URL",
+    "people's second factors and push subscriptions, and passwords that are easy to guess",
+  ].filter((one): one is string => Boolean(one));
+}
+
+export const commands: Commands = {
+  "cluster order-certificates": asOperator({
+    help: "order the HTTPS certificates that are missing or due now, and wait for them",
+    takes: { force: flag("--force", "also replace those that are not due"), wait: WAIT },
+    async run(flags, print) {
+      const from = askedToChange(flags);
+      const { names } = await change(from, "orderCertificates", { force: flags.force });
+      const failure = await awaitOrders(from, names, flags.wait);
+      if (failure !== "") throw new Error(failure);
+      const lines = names.map((name) => `${name} has a new certificate.`);
+      if (lines.length === 0)
+        lines.push(
+          "No certificate of the chat or of a running server is due. --force replaces them all.",
+        );
+      print({ names }, ...lines);
+    },
+  }),
+
+  "cluster rotate-secrets": asOperator({
+    help: "replace the authority, the sealing secret and the HTTPS keys, as after losing a disk",
+    takes: { wait: WAIT },
+    async run(flags, print) {
+      const { own } = askedToChange(flags);
+      if (own?.pair === undefined)
+        throw new UsageError(
+          "Run this as root on a data node that `parley cluster init` or `join` has set up, or name its folder with --data.",
+        );
+      // The authority changes under this command too.
+      const connect = async () =>
+        askedToChange({ ...flags, data: await asItsOperator(own.folder) });
+      await change(await connect(), "rotateSecrets", {});
+      let told = "";
+      const awaited = await waitFor(async () => {
+        const { running, problem } = await change(await connect(), "getRotation", {});
+        if (problem !== told && problem !== "") printLines([problem], process.stderr);
+        told = problem;
+        return running ? problem : undefined;
+      }, flags.wait);
+      if (awaited !== undefined)
+        throw new Error(
+          `The secrets are not replaced yet. The leader goes on by itself. ${awaited}`.trim(),
+        );
+      const folder = new (await import("@parley/config/managed")).ServerFolder(own.folder);
+      const config = folder.load();
+      const from = await connect();
+      const { members, httpsCertificates } = await change(from, "status", {});
+      const names = config.https?.key_file ? [] : httpsCertificates.map(({ name }) => name);
+      const failure = names.length === 0 ? "" : await awaitOrders(from, names, flags.wait);
+      const left = leftToReplace(config);
+      const servers = members.map(({ id, address }) => `n${id} (${address})`);
+      print(
+        { serverIds: members.map(({ id }) => id), leftToReplace: left },
+        `The authority, the servers' keys and the sealing secret are new on ${servers.join(", ")}.`,
+        "Earlier operator certificates, join tokens and links to files no longer work.",
+        ...(names.length > 0 && failure === ""
+          ? ["The HTTPS keys and the ACME account are new."]
+          : []),
+        "",
+        `Copy ${folder.pathOf("sealingSecret")} to a safe place, and take a backup. That file opens the older backups too.`,
+        `Give ${folder.pathOf("authority")} to every browser or program that trusted the old one.`,
+        "",
+        "A lost disk also holds the chat itself, and these, which only you or your team can replace:",
+        ...left.map((one) => `- ${one}`),
+      );
+      if (failure !== "") throw new Error(`The HTTPS keys are not all replaced yet.\n${failure}`);
+    },
+  }),
+};

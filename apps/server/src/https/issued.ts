@@ -1,0 +1,58 @@
+// The replicated record of the ACME account, its certificates, and the orders for them.
+import { X509Certificate } from "node:crypto";
+import { type Attempt, NO_ATTEMPT } from "./attempts.ts";
+import type { Pair } from "./certificates.ts";
+
+const EXPOSED_MAX = 32;
+
+/** A key that a lost disk holds: a certificate's, or else an account's. */
+export interface ExposedKey {
+  readonly directory: string;
+  readonly key: string;
+  readonly cert?: string;
+}
+
+export interface Issued {
+  readonly directory: string;
+  /** Empty until the leader has made one. */
+  readonly accountKey: string;
+  /** One whose directory is another, or is empty, is due. It serves until it is replaced. */
+  readonly pairs: Readonly<Record<string, Pair & { readonly directory: string }>>;
+  readonly attempts: Readonly<Record<string, Attempt>>;
+  /** The names whose servers have run. Any other shows that a member has joined. */
+  readonly seen?: readonly string[];
+  /** Each is revoked once it is no longer in use. */
+  readonly exposed?: readonly ExposedKey[];
+}
+
+export const NOTHING_ISSUED: Issued = { directory: "", accountKey: "", pairs: {}, attempts: {} };
+
+/** These names are ordered at once, and stay due until an order succeeds. */
+export function withRequests(issued: Issued, names: readonly string[]): Issued {
+  const pairs = { ...issued.pairs };
+  const attempts = { ...issued.attempts };
+  for (const name of names) {
+    const pair = pairs[name];
+    if (pair !== undefined) pairs[name] = { ...pair, directory: "" };
+    attempts[name] = { ...(attempts[name] ?? NO_ATTEMPT), isRequested: true };
+  }
+  return { ...issued, pairs, attempts };
+}
+
+/** The account and every certificate are to be replaced, and then revoked. */
+export function withAllKeysExposed(issued: Issued): Issued {
+  const { directory, accountKey, pairs, exposed = [] } = issued;
+  const ofPairs = Object.values(pairs).map((pair) => ({
+    directory: pair.directory || directory,
+    key: pair.key,
+    cert: new X509Certificate(pair.cert).toString(),
+  }));
+  const added = [{ directory, key: accountKey }, ...ofPairs].filter(
+    ({ key }) => key !== "" && !exposed.some((one) => one.key === key),
+  );
+  return {
+    ...withRequests(issued, Object.keys(pairs)),
+    accountKey: "",
+    exposed: [...exposed, ...added].slice(-EXPOSED_MAX),
+  };
+}
