@@ -49,12 +49,18 @@ interface Faults {
   /** Until then, links stall for seconds in one direction, and the leader changes. */
   readonly troubleMs?: number;
   readonly dead?: number[];
+  /** These never hear each other. */
+  readonly unlinked?: number[];
   /** The server that is the nth to restart never comes back. */
   readonly lostRestart?: number;
 }
 
 /** Checks the safety rule at each restart. Returns the ids in the order of their restarts. */
-function roll(roles: string, seed: number, { troubleMs = 0, dead = [], lostRestart }: Faults = {}) {
+function roll(
+  roles: string,
+  seed: number,
+  { troubleMs = 0, dead = [], unlinked = [], lostRestart }: Faults = {},
+) {
   let state = seed;
   const random = (bound: number) => {
     state = (state * 48_271) % 2_147_483_647;
@@ -69,6 +75,7 @@ function roll(roles: string, seed: number, { troubleMs = 0, dead = [], lostResta
   let leaderId = 1;
 
   const exchangeReports = (from: Server, to: Server, nowMs: number) => {
+    if (unlinked.includes(from.blank.id) && unlinked.includes(to.blank.id)) return;
     const link = to.links.get(from.blank.id) ?? [];
     to.links.set(from.blank.id, link);
     if (nowMs >= from.upAtMs) link.push(from.report(nowMs));
@@ -130,6 +137,10 @@ test("P6: nobody restarts if the majority or the data would be lost, and the cau
   expect(roll("vvv", 1, { dead: [3] })).toEqual({
     order: [],
     reasons: expect.stringContaining("n3 can't be reached"),
+  });
+  expect(roll("vvv", 1, { unlinked: [1, 3] })).toEqual({
+    order: [],
+    reasons: expect.stringContaining("n2 may not restart: the chat would stop"),
   });
   expect(roll("vvwww", 1, { dead: [2] }).order.toSorted()).toEqual([3, 4, 5]);
 });

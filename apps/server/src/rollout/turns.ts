@@ -56,7 +56,14 @@ export class RestartTurns {
   /** Returns what keeps this server from restarting. After "go", it must restart. */
   step(status: ClusterStatus, wantsTurn: boolean, nowMs: number): Obstacle | "go" | undefined {
     this.#endGrantIfOver(status, nowMs);
-    this.#grant ??= this.#nextGrant(status, nowMs);
+    const asked = this.#grant === undefined ? this.#nextGrant(status, nowMs) : undefined;
+    // The requester can't see whether those who stay reach each other.
+    const objection = asked && majorityObstacle({ ...status, nodeId: asked.nodeId });
+    if (asked !== undefined && objection !== undefined) {
+      this.request = 0;
+      return { ...objection, reason: `n${asked.nodeId} may not restart: ${objection.reason}` };
+    }
+    this.#grant ??= asked;
     if (this.#grant !== undefined) {
       this.request = 0;
       return obstacleOf(this.#grant, nowMs);
@@ -91,7 +98,7 @@ export class RestartTurns {
     const [first] = reachablePeers(status)
       .filter(({ id, rollout }) => rollout?.request && (this.request === 0 || id < status.nodeId))
       .sort((x, y) => x.id - y.id);
-    if (first?.rollout === undefined || !status.hasQuorum) return undefined;
+    if (first?.rollout === undefined) return undefined;
     const { request, purpose } = first.rollout;
     return { nodeId: first.id, request, purpose, fitAtMs: nowMs, busyAtMs: nowMs };
   }
