@@ -1,4 +1,4 @@
-import { Member, MemberRole, messageOf, StatusResponse } from "@parley/protocol";
+import { Member, MemberRole, messageOf, RolloutReport, StatusResponse } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { whyNotStop } from "./can-stop.ts";
 
@@ -27,6 +27,10 @@ function answer(others: Partial<Member>[], more: Partial<StatusResponse> = {}) {
 test.each<[string, Partial<Member>[]]>([
   ["three that are well", [{}, {}]],
   ["five, with one down", [{}, {}, {}, { healthy: false }]],
+  [
+    "three, of which one waits to restart",
+    [{}, { problems: ["waits"], rollout: messageOf(RolloutReport, { problem: "waits" }) }],
+  ],
   ["a data node and a witness", [{}, WITNESS]],
   [
     "an older program, which doesn't say that it is ready",

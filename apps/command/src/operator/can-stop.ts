@@ -15,7 +15,9 @@ export function withReadiness(member: Member, reporterVersion: number): Member {
 /** Why the cluster can't count on this member now. */
 function unfitness(member: Member, leader: Member, status: StatusResponse): string | undefined {
   const { id, brokenLinkIds, problems, term, lag, matchIndex } = member;
-  if (member.diverged || problems.length > 0) return `n${id} has a problem`;
+  // A server that only waits for its turn to restart is as good as any.
+  const hasProblem = problems.some((problem) => problem !== member.rollout?.problem);
+  if (member.diverged || hasProblem) return `n${id} has a problem`;
   if (!member.healthy) return `n${id} is ${brokenLinkIds.length > 0 ? "unreachable" : "down"}`;
   const [peer] = unlinkedPeersOf(member, status);
   if (peer !== undefined) return `n${id} has no link with n${peer.id}`;
