@@ -138,7 +138,7 @@ test.for([
 });
 
 test("the manual says what a joining server lacks without each shared setting", () => {
-  const page = readFileSync(join(ROOT, "docs/operating/grow.md"), "utf8");
-  const table = page.slice(page.indexOf("### What such a server lacks"));
+  const page = readFileSync(join(ROOT, "docs/operating/one-file.md"), "utf8");
+  const table = page.split("### What such a server lacks")[1]?.split("\n#")[0] ?? "";
   expect(SHARED_SECTIONS.filter((name) => !table.includes(`\`${name}\``))).toEqual([]);
 });

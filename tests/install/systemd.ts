@@ -1,4 +1,4 @@
-// The commands of docs/operating/install.md, on three Debian systems that boot systemd.
+// The commands of the operator's guide, on three Debian systems that boot systemd.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { VERSION } from "@parley/platform/version";
@@ -11,6 +11,7 @@ import { DIST, makeNextRelease } from "./support/release.ts";
 import { CACHE, quoted } from "./support/shell.ts";
 
 const PAGE = "docs/operating/install.md";
+const ONE_FILE = "docs/operating/one-file.md";
 /** How machines 1, 2 and 3 get Parley. Only the first has a Node of its own: Debian's. */
 const WAYS = ["With npm", "With apt", "With tar"];
 const SSH = 'ssh() { host=$(echo $1 | cut -d. -f4); shift; podman exec -i m$host sh -c "$*"; }';
@@ -68,6 +69,7 @@ export function systemdTests(): void {
     const { shell } = lab;
     const MOVE = "docs/operating/move.md";
     const SET_UP = "docs/operating/set-up.md";
+    const REPAIR = "docs/operating/repair.md";
     for (const id of [2, 3]) {
       await boot(lab, id);
       await shell.run(on(id, `${printed(PAGE, "With apt")}parley cluster init`));
@@ -85,7 +87,7 @@ export function systemdTests(): void {
     await shell.run(on(3, printed(MOVE, "Move a server to a new address")));
     await shell.run(`${on(3, "cat /var/lib/parley/certs/ca.crt")} >ca.crt
       curl -fsS --cacert ca.crt https://${Machines.address(13)}:8400/`);
-    const restore = `cd /root\n${printed(SET_UP, "Upgrade and repair")}`;
+    const restore = `cd /root\n${printed(REPAIR, "The majority is gone for good")}`;
     expect(await shell.run(on(3, restore))).toMatch(/goes back to.*Server 1 is running/s);
   });
 
@@ -129,9 +131,12 @@ export function systemdTests(): void {
       await shell.run(on(at + 1, printed(PAGE, way)));
       expect(await shell.run(on(at + 1, "parley --version"))).toBe(VERSION);
     }
-    writeFileSync(join(shell.dir, "parley.yaml"), here(printed(PAGE, "One file for all nodes")));
+    writeFileSync(
+      join(shell.dir, "parley.yaml"),
+      here(printed(ONE_FILE, "One file for all nodes")),
+    );
     await shell.run(
-      `timeout 120 bash -ec ${quoted(`${SSH}\n${here(printed(PAGE, "Start three nodes"))}`)}`,
+      `timeout 120 bash -ec ${quoted(`${SSH}\n${here(printed(ONE_FILE, "Start three nodes"))}`)}`,
     );
     await context.annotate(
       `installed and started in ${Math.round(performance.now() - begunMs)} ms`,

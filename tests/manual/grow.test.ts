@@ -1,4 +1,4 @@
-// docs/operating/grow.md from top to bottom, while somebody writes.
+// Grows a cluster as docs/operating/one-file.md and grow.md say, while somebody writes.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { MemberRole } from "@parley/protocol";
@@ -7,7 +7,7 @@ import { printed } from "../harness/pages.ts";
 import { ROOT } from "../install/support/shell.ts";
 import { Lab, untilWritten } from "./lab.ts";
 
-const PAGE = "docs/operating/grow.md";
+const PAGE = "docs/operating/one-file.md";
 const SLOW = { timeout: 600_000 };
 
 test("P1–P5, P8: one server grows to three, and more join in each way", SLOW, async (context) => {
@@ -52,7 +52,7 @@ test("P1–P5, P8: one server grows to three, and more join in each way", SLOW, 
   await own.run(printed(PAGE, "With a file of its own", 1));
   await expectMembers([1, 2, 3, 4, 6], [5]);
 
-  await own.run(printed(PAGE, "Change members"));
+  await own.run(printed("docs/operating/grow.md", "Change members"));
   await expectMembers([1, 2, 4, 5]);
   await lab.verify(writer, [1, 2, 4, 5]);
 });

@@ -134,16 +134,16 @@ export class Lab {
   }
 
   /**
-   * Follows install.md, in a release's own spelling, with `moreYaml` added to its configuration.
+   * Follows one-file.md, in a release's own spelling, with `moreYaml` added to its configuration.
    * Ann owns the chat.
    */
   async startThreeNodes(release?: Release, moreYaml = ""): Promise<void> {
     await this.install([1, 2, 3], release);
     this.own.save(
       "parley.yaml",
-      printed("docs/operating/install.md", "One file for all nodes") + moreYaml,
+      printed("docs/operating/one-file.md", "One file for all nodes") + moreYaml,
     );
-    const block = printed("docs/operating/install.md", "Start three nodes");
+    const block = printed("docs/operating/one-file.md", "Start three nodes");
     await this.own.run(release === undefined ? block : block.replace("cluster leader", "leader"));
     if (release !== undefined) return;
     await untilNewestStateVersion(

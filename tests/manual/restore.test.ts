@@ -1,4 +1,4 @@
-// docs/operating/restore.md, with a chat that has a mail server, an app, a bucket and push.
+// The restores of docs/operating/one-file.md, with a mail server, an app, a bucket and push.
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -15,8 +15,7 @@ import { until } from "../harness/until.ts";
 import { PASSWORD } from "../install/support/shell.ts";
 import { Lab } from "./lab.ts";
 
-const PAGE = "docs/operating/restore.md";
-const GROW = "docs/operating/grow.md";
+const PAGE = "docs/operating/one-file.md";
 const NODES = [1, 2, 3];
 const AT_ONE = "--server 10.0.0.1:7400";
 
@@ -141,7 +140,7 @@ describe.runIf(HAS_SWIFT)("the page on restoring", { timeout: 600_000 }, () => {
 
     // A server that joins later gets the epoch with the chat.
     await lab.install([5]);
-    const joining = (index: number) => printed(GROW, "Join without the file", index);
+    const joining = (index: number) => printed(PAGE, "Join without the file", index);
     await own.run(joining(0));
     lab.machine(5).start(joining(1));
     await own.run(joining(2));

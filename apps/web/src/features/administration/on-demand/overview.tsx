@@ -99,11 +99,7 @@ function StepsLeft({ people, servers, backup }: Facts) {
       t("step.adminWhy"),
       "people",
     ],
-    servers < SERVERS_MIN && [
-      t("step.servers"),
-      t("step.serversWhy"),
-      "/help/operating/grow#from-one-server-to-three",
-    ],
+    servers < SERVERS_MIN && [t("step.servers"), t("step.serversWhy"), "/help/operating/grow"],
     backup === undefined && [
       t("step.backups"),
       t("step.backupsWhy"),
