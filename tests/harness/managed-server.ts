@@ -45,10 +45,11 @@ export class ManagedServer {
     return this.said;
   }
 
-  /** Kills the command as soon as it has made this file. */
-  async interrupt(path: string, ...words: string[]): Promise<void> {
+  /** Kills the command as soon as it has made this file, or the condition holds. */
+  async interrupt(when: string | (() => boolean), ...words: string[]): Promise<void> {
     const started = new ParleyProcess(["cluster", ...words, ...this.#flags], this.#options);
-    await until(() => existsSync(join(this.dir, path)), path).finally(() => started.end("SIGKILL"));
+    const isDue = typeof when === "string" ? () => existsSync(join(this.dir, when)) : when;
+    await until(isDue, String(when)).finally(() => started.end("SIGKILL"));
   }
 
   /** By the same command as before. */

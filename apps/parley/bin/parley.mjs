@@ -101,7 +101,8 @@ function followsInstallation() {
   if (IS_CLONE || process.env.PARLEY_MANUAL_UPGRADE || process.platform === "win32") return false;
   if (args.includes("--help") || args.includes("-h")) return false;
   if (args.includes("--check")) return process.env.PARLEY_INSTALLATION !== undefined;
-  const runsHere = args.includes("--foreground") || args.includes("--trial");
+  // A trial goes on as another user, who can't read a copy in root's cache.
+  const runsHere = args.includes("--foreground") && !args.includes("--trial");
   return args[0] === "server" || (args[0] === "cluster" && runsHere);
 }
 

@@ -1,8 +1,9 @@
 // `parley restore`: fills the empty places of a new cluster's nodes from one backup.
-import { constants, copyFileSync, renameSync } from "node:fs";
+import { constants, copyFileSync, createReadStream, openSync, renameSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { checkAllFiles, filesBucket } from "@parley/bucket";
+import { isBucket } from "@parley/bucket/client";
 import { beginEpochCommand } from "@parley/chat";
 import { type Outstanding, outstandingAt, RecordKey, recordIn } from "@parley/chat/cluster";
 import { type PiecesWanted, piecesFrom } from "@parley/chat/files";
@@ -12,10 +13,11 @@ import { codeOf } from "@parley/platform/errors";
 import type { BeginEpochCommand } from "@parley/protocol";
 import { StorageError } from "@parley/store";
 import { readRestored, restoreNode, restoreWitness } from "@parley/store/restore";
+import type { Decrypter } from "age-encryption";
 import { type OpenBackup, verifyRest } from "./backup-file.ts";
 import { decrypterFor } from "./encryption.ts";
 import { writeOrigin } from "./origin.ts";
-import { find, newestOn, openBackup, type Wanted } from "./retrieve.ts";
+import { find, newestOn, openBackup, type Source, type Wanted } from "./retrieve.ts";
 import { remainsAt, UnfinishedRestore } from "./unfinished-restore.ts";
 
 type Place = Pick<ServerNode, "dbPath" | "isWitness">;
@@ -25,13 +27,38 @@ export type EpochChoices = Partial<
   Pick<BeginEpochCommand, "trial" | "endSignIns" | "revokeTokens" | "dropOverdue">
 >;
 
+type Inputs = Wanted & { readonly identity?: string | undefined };
+
+export interface OpenInputs {
+  readonly key?: Decrypter | undefined;
+  readonly source?: Source;
+}
+
+/** Opens those that are local files, for a process that is about to lose the right to. */
+export async function openInputs(wanted: Inputs): Promise<OpenInputs> {
+  const key = keyOf(wanted);
+  if (wanted.from === "-" || isBucket(wanted.from)) return { key };
+  const { location } = await sourceOf(wanted);
+  const fd = openSync(location, "r");
+  return { key, source: { location, read: () => createReadStream(location, { fd }) } };
+}
+
+function keyOf({ identity }: Inputs): Decrypter | undefined {
+  return identity === undefined ? undefined : decrypterFor(identity);
+}
+
+async function sourceOf(wanted: Wanted): Promise<Source> {
+  const found = await find(wanted);
+  return "series" in found ? newestOn(found, wanted.warn) : found;
+}
+
 /** `identity` is the private key's file. It can be run again after any failure or interruption. */
 export async function restore(
-  wanted: Wanted & { readonly identity?: string | undefined },
+  wanted: Inputs & OpenInputs,
   nodes: readonly Place[],
   choices: EpochChoices = {},
 ): Promise<{ location: string; revision: number; madeAtMs: number }> {
-  const key = wanted.identity === undefined ? undefined : decrypterFor(wanted.identity);
+  const key = wanted.key ?? keyOf(wanted);
   const isResumed = nodes.some(({ dbPath }) => remainsAt(dbPath) === "interrupted");
   const places = new Map<UnfinishedRestore, Place>();
   try {
@@ -40,8 +67,7 @@ export async function restore(
       if (isResumed && remainsAt(node.dbPath) === "placed") continue;
       places.set(new UnfinishedRestore(node.dbPath), node);
     }
-    const found = await find(wanted);
-    const source = "series" in found ? newestOn(found, wanted.warn) : found;
+    const source = wanted.source ?? (await sourceOf(wanted));
     const backup = await openBackup(source, key);
     const drafts = [...places].map(([{ draftPath }, node]) => ({ ...node, dbPath: draftPath }));
     await fill(drafts, backup, choices);

@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, statfsSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { attempt } from "@parley/platform/errors";
 import { UsageError } from "@parley/platform/usage-error";
 import { removeAfterDeath } from "@parley/store";
 
@@ -11,10 +12,16 @@ const RESERVE_BYTES = 256 * MIB;
 
 /** `live` is the folder of this machine's server, if it has one. */
 export function makeTrialFolder(live: string | undefined, parent = temporaryFolder()): string {
-  mkdirSync(parent, { recursive: true });
-  if (live !== undefined) checkRoom(parent, live);
-  const folder = mkdtempSync(join(parent, "parley-trial-"));
+  const folder = attempt(() => {
+    mkdirSync(parent, { recursive: true });
+    return mkdtempSync(join(parent, "parley-trial-"));
+  });
+  if (folder === undefined)
+    throw new UsageError(
+      `The trial runs as user ${process.getuid?.()}, who can't make a folder in ${parent}. Allow that, or set TMPDIR to another folder.`,
+    );
   removeAfterDeath(folder);
+  if (live !== undefined) checkRoom(parent, live);
   return folder;
 }
 

@@ -2,12 +2,14 @@
 import { execFileSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import {
+  chmodSync,
   cpSync,
   existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   renameSync,
+  statSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
@@ -20,6 +22,7 @@ import { printed } from "../../harness/pages.ts";
 import { until } from "../../harness/until.ts";
 
 const { address } = Machines;
+const SERVICE_USER = 65_534;
 const ANN = ["--username", "ann", "--password", "ann's password"];
 
 async function network({ onTestFinished }: TestContext) {
@@ -74,6 +77,8 @@ describe.skipIf(await whyNoMachines())("moves", { timeout: 300_000 }, () => {
     const isTold = async () =>
       (await one.ask("status")).output.includes("no longer on its machine");
     await until(isTold, "the cause");
+    await one.kill();
+    await one.interrupt(() => one.read("parley.yaml").includes(address(11)), "set-address");
     expect(await one.setUp("set-address")).toMatch(/now at 10.77.0.11:7400.*Any 1 machine/s);
     expect(namesOf(one)).toContain(address(11));
     await until(() => witness.read("addresses.json").includes(address(11)), "the witness's note");
@@ -97,7 +102,31 @@ describe.skipIf(await whyNoMachines())("moves", { timeout: 300_000 }, () => {
     for (const said of await Promise.all(moves))
       expect(said).toMatch(/IPv6 and IPv4.*Any 1 machine/s);
     expect(await two.ask("verify")).toMatchObject({ code: 0 });
-    expect((await one.ask("remove-server", "3")).stdout).toContain("2 voters. No machine may fail");
+
+    // The leader dies after it has added its successor.
+    const status = await one.ask("status", "--json");
+    const isOneLeading = /"leader_?id": ?"?1/i.test(status.stdout);
+    const leader = isOneLeading ? one : two;
+    const next = serverOn(3);
+    const joining = [
+      "join",
+      await one.token(),
+      "--listen",
+      "[fd00::3]:7402",
+      "--replace",
+      isOneLeading ? "1" : "2",
+    ];
+    expect(await next.setUp(...joining, "--replica")).toContain("only a voter");
+    const [replaced] = await Promise.all([
+      next.setUp(...joining),
+      until(() => leader.log.includes("adding server 4"), "the successor").then(() =>
+        leader.kill(),
+      ),
+    ]);
+    expect(replaced).toMatch(/as a voter.*has 3 voters/s);
+    expect((await next.ask("remove-server", "3")).stdout).toContain(
+      "2 voters. No machine may fail",
+    );
   });
 
   test("with IPv6 alone, a mistaken init is undone, and a lone chat moves to that machine", async (context) => {
@@ -156,6 +185,9 @@ describe.skipIf(await whyNoMachines())("moves", { timeout: 300_000 }, () => {
     expect(said).toContain("--listen-https 0.0.0.0");
     const privately = (...ports: number[]) => ports.map((port) => `${address(1)}:${port}`);
     expect(listening(1)).toEqual(privately(443, 7400, 80, 8400));
+    expect((await live.ask("set-address", address(99), "--foreground")).stderr).toContain(
+      "Writes may stop until server 1 is back",
+    );
     const moved = await live.setUp("set-address", address(99), "--listen-https", "0.0.0.0");
     expect(moved).toContain("a NAT must forward");
     const ports = ["0.0.0.0:443", "0.0.0.0:80", ...privately(7400, 8400)];
@@ -170,15 +202,19 @@ describe.skipIf(await whyNoMachines())("moves", { timeout: 300_000 }, () => {
     expect(await live.run("register", ...ANN, ...atLive, `--setup-token=${setup}`)).toMatchObject({
       code: 0,
     });
-    await live.run("backup", join(home, "chat.backup"), "--data", live.dir);
+    const rootHome = join(home, "root");
+    mkdirSync(rootHome, { mode: 0o700 });
+    await live.run("backup", join(rootHome, "chat.backup"), "--data", live.dir);
+    chmodSync(home, 0o1777);
+    execFileSync("chown", ["-R", `${SERVICE_USER}:${SERVICE_USER}`, live.dir]);
     const liveFiles = () =>
       ["parley.yaml", "settings.yaml", "certs/node.crt"].map((it) => live.read(it));
     const before = liveFiles();
     const command = printed("docs/operating/restore.md", "Try a restore with one command");
     const trial = new ParleyProcess([...command.trim().split(" ").slice(1), "--data", live.dir], {
       node: nodeOn(1),
-      cwd: home,
-      env: { HOME: home, TMPDIR: home },
+      cwd: rootHome,
+      env: { HOME: rootHome, TMPDIR: home },
     });
     context.onTestFinished(() => trial.end("SIGKILL"));
     await until(
@@ -189,6 +225,10 @@ describe.skipIf(await whyNoMachines())("moves", { timeout: 300_000 }, () => {
       /--server \S+ --ca (\S+)\/certs\S+/.exec(trial.output) ?? expect.fail(trial.output);
     expect(listening(1)).toEqual([...ports, "127.0.0.1:7500", "127.0.0.1:8500"]);
     expect(await live.run("login", ...ANN, ...flags.split(" "))).toMatchObject({ code: 0 });
+    expect(statSync(join(folder, "parley.db"))).toMatchObject({
+      uid: SERVICE_USER,
+      gid: SERVICE_USER,
+    });
     const stranger = await live.run("register", ...ANN.with(1, "eve"), ...flags.split(" "));
     expect(stranger.stderr).toContain("invite");
     expect((await live.run("status", "--data", folder)).stdout).toContain("trial restore");
@@ -197,5 +237,10 @@ describe.skipIf(await whyNoMachines())("moves", { timeout: 300_000 }, () => {
     await until(() => !existsSync(folder), "the end of its copy");
     expect(liveFiles()).toEqual(before);
     expect(await live.run("login", ...ANN, ...atLive)).toMatchObject({ code: 0 });
+
+    expect(await live.setUp("set-address")).toContain("run this as that user");
+    const { output } = await live.ask("reset");
+    const [aside] = /\S+reset-\S+Z/.exec(output) ?? expect.fail(output);
+    expect(statSync(aside).uid).toBe(SERVICE_USER);
   });
 });

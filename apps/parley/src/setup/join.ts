@@ -25,6 +25,7 @@ import { chainAt } from "./chain.ts";
 import type { JoinFlags } from "./commands.ts";
 import { checkEmpty, checkPorts, hold } from "./machine.ts";
 import { checkSamePlace, listeningNotes, newPlace } from "./place.ts";
+import { checkReplaceable, nextReplacementStep } from "./replacement.ts";
 import { askOwn, checkService, currentStatus, logHint, start, stayIf } from "./service.ts";
 
 const {
@@ -81,13 +82,15 @@ export async function join(flags: JoinFlags): Promise<void> {
     throw new UsageError(
       `Server ${self.id} was removed. To join again, run \`parley cluster reset\`, and use a new token.`,
     );
-  if (flags.replace !== undefined) status = await removeReplaced(folder, flags.replace, flags);
+  const wasMember = status.members.some(({ id }) => id === flags.replace);
+  if (flags.replace !== undefined)
+    status = await replace(folder, flags.replace, request.role, flags.foreground);
   const needsName = https !== undefined && !self.isWitness;
   printLines([
     roleLine(self.id, status, request.role),
     listeningNotes(self, needsName),
     flags.replace !== undefined &&
-      `Server ${flags.replace} is removed. Remove its DNS records, and run \`parley cluster reset\` on its machine.`,
+      `Server ${flags.replace} ${wasMember ? "is removed" : "is no longer a member"}. Remove its DNS records, and run \`parley cluster reset\` on its machine.`,
     needsName && `Point ${https.domain} and ${nameOfNode(https, self.id)} at this machine too.`,
     toleranceOf(status).sentence,
   ]);
@@ -117,10 +120,8 @@ async function enrol(folder: ServerFolder, token: JoinToken, flags: JoinFlags): 
     () => new Promise((resolve) => listening.close(resolve)),
   );
   const { id, settings, authorityKey, sealingSecret, status } = reply;
-  if (flags.replace !== undefined && !status?.members.some((one) => one.id === flags.replace))
-    throw new UsageError(
-      `The cluster has no server ${flags.replace} to replace. Run this again with an id from \`parley status\`.`,
-    );
+  if (flags.replace !== undefined)
+    checkReplaceable(status?.members ?? [], flags.replace, request.role);
   const members =
     status?.members.filter((one) => one.id !== id).map(({ address }) => address) ?? [];
   const { https } = parseConfig(
@@ -222,15 +223,30 @@ async function untilSettled(
 }
 
 /** Resolves with the status without that server, which an earlier run may have removed. */
-async function removeReplaced(folder: ServerFolder, id: number, { foreground }: JoinFlags) {
-  const untilMs = performance.now() + REMOVED_MS_MAX;
+async function replace(
+  folder: ServerFolder,
+  oldId: number,
+  role: MemberRole,
+  isInForeground: boolean,
+): Promise<StatusResponse> {
+  let untilMs = performance.now() + REMOVED_MS_MAX;
   let reason = "";
   for (; performance.now() < untilMs; await delay(250)) {
-    const status = await currentStatus(folder, foreground);
-    if (!status.members.some((one) => one.id === id)) return status;
-    reason = await askOwn(folder, "removeServer", { id, force: false }).then(() => "", reasonOf);
+    const status = await currentStatus(folder, isInForeground);
+    const newId = status.nodeId;
+    const step = nextReplacementStep(status, oldId, role);
+    if (step === "done") return status;
+    if (step === "catch-up") untilMs = performance.now() + REMOVED_MS_MAX;
+    try {
+      if (step === "promote") await askOwn(folder, "promoteServer", { id: newId });
+      if (step === "replace") await askOwn(folder, "replaceServer", { oldId, newId, force: false });
+      if (step === "remove") await askOwn(folder, "removeServer", { id: oldId, force: false });
+      reason = "Check `parley status`, and run this again.";
+    } catch (cause) {
+      reason = reasonOf(cause);
+    }
   }
-  throw new Error(`This server has joined, but server ${id} is not removed yet. ${reason}`);
+  throw new Error(`This server has not replaced server ${oldId} yet. ${reason}`);
 }
 
 function roleLine(id: number, status: StatusResponse, wanted: MemberRole): string {

@@ -5,6 +5,7 @@ import type { ServerNode } from "@parley/config";
 import { ServerFolder } from "@parley/config/managed";
 import { UsageError } from "@parley/platform/usage-error";
 import type { ResetFlags } from "./commands.ts";
+import { actAsOwner } from "./folder-owner.ts";
 import { checkEmpty } from "./machine.ts";
 import { serverIn } from "./own-server.ts";
 import { askOwn, removeService, stop } from "./service.ts";
@@ -13,15 +14,16 @@ const ASK_MS_MAX = 5_000;
 
 export async function reset({ data, force }: ResetFlags): Promise<void> {
   const folder = new ServerFolder(data);
+  const asCaller = actAsOwner(folder);
   const self = folder.has("config") ? serverIn(folder) : undefined;
   if (self !== undefined) {
     if (!force && (await mayBeNeeded(folder, self)))
       throw new UsageError(
         `Server ${self.id} may still be a member beside others. Nothing was changed. First run \`parley cluster remove-server ${self.id}\` on a member. If that is done, or the cluster is gone, add --force.`,
       );
-    stop(folder, self);
+    await stop(folder, self, asCaller);
   } else if (!folder.isHalfReset) checkEmpty(folder);
-  removeService(folder);
+  await asCaller(() => removeService(folder));
   const aside = folder.setAside();
   printLines([
     aside === undefined

@@ -3,7 +3,13 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { outstandingOf, restore, restoredSettings } from "@parley/backup/restore";
+import {
+  type OpenInputs,
+  openInputs,
+  outstandingOf,
+  restore,
+  restoredSettings,
+} from "@parley/backup/restore";
 import { remainsAt } from "@parley/backup/unfinished-restore";
 import { printLines } from "@parley/command/framework";
 import { epochLines } from "@parley/command/operating";
@@ -18,11 +24,23 @@ import { askStarted } from "./service.ts";
 
 const RESTART_MS_MAX = 30_000;
 
+const warn = (warning: string) => printLines([`warning: ${warning}`], process.stderr);
+
+type GivenFiles = OpenInputs & { readonly secret?: string | undefined };
+
+/** Opens the files that the operator has named, which perhaps only root can read. */
+export async function openGivenFiles(flags: InitFlags): Promise<GivenFiles> {
+  const { restore: from = "", identity, sealingSecret } = flags;
+  const secret = sealingSecret && secretIn(sealingSecret);
+  return { ...(await openInputs({ from, identity, warn })), secret };
+}
+
 /** Resolves with whether it has restored. It never replaces a chat. */
 export async function restoreInto(
   folder: ServerFolder,
   self: ServerNode,
   flags: InitFlags,
+  { secret, ...opened }: GivenFiles = {},
 ): Promise<boolean> {
   if (existsSync(self.dbPath) && remainsAt(self.dbPath) !== "interrupted") {
     printLines([
@@ -38,11 +56,11 @@ export async function restoreInto(
     revokeTokens,
     dropOverdue,
   } = flags;
-  if (sealingSecret !== undefined) folder.write("sealingSecret", `${secretIn(sealingSecret)}\n`);
+  if (sealingSecret !== undefined)
+    folder.write("sealingSecret", `${secret ?? secretIn(sealingSecret)}\n`);
   const choices = { endSignIns, revokeTokens, dropOverdue, trial: flags.trial };
-  const warn = (warning: string) => printLines([`warning: ${warning}`], process.stderr);
   const { madeAtMs } = await restore(
-    { from, identity, access: folder.load().backup, warn },
+    { from, identity, access: folder.load().backup, warn, ...opened },
     [self],
     choices,
   );

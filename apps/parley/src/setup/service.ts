@@ -12,6 +12,7 @@ import { reasonOf } from "@parley/platform/errors";
 import { UsageError } from "@parley/platform/usage-error";
 import type { StatusResponse } from "@parley/protocol";
 import { isRunning } from "@parley/server/running";
+import type { AsCaller } from "./folder-owner.ts";
 
 const DEPLOY = new URL("../../../../deploy/systemd/", import.meta.url);
 const LAUNCHER = new URL("../../bin/parley.mjs", import.meta.url);
@@ -104,8 +105,14 @@ function unitsOf(folder: ServerFolder): string[] {
 }
 
 /** Throws if the server runs in another way than as a service. */
-export function stop(folder: ServerFolder, self: ServerNode): void {
-  for (const unit of unitsOf(folder)) run("systemctl", "stop", unit);
+export async function stop(
+  folder: ServerFolder,
+  self: ServerNode,
+  asCaller: AsCaller,
+): Promise<void> {
+  await asCaller(() => {
+    for (const unit of unitsOf(folder)) run("systemctl", "stop", unit);
+  });
   if (isRunning(self))
     throw new UsageError(
       `Server ${self.id} is still running. Nothing was changed. Stop it, and run this again.`,

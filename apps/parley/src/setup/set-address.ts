@@ -5,49 +5,56 @@ import { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import { printLines } from "@parley/command/framework";
-import { toleranceOf } from "@parley/command/operating";
+import { toleranceOf, whyNotStop } from "@parley/command/operating";
 import { nameOfNode, type ServerNode } from "@parley/config";
-import { KnownAddresses, type Place, ServerFolder } from "@parley/config/managed";
+import { KnownAddresses, type Place, pinOf, ServerFolder } from "@parley/config/managed";
 import { formatAddress, isLoopback, isSameAddress } from "@parley/platform/addresses";
 import { ExitCode } from "@parley/platform/exit-codes";
 import { writePrivately } from "@parley/platform/files";
 import { ownAddresses } from "@parley/platform/own-addresses";
 import { UsageError } from "@parley/platform/usage-error";
-import type { StatusResponse } from "@parley/protocol";
+import type { Member, StatusResponse } from "@parley/protocol";
 import { isRunning } from "@parley/server/running";
 import { namesHost } from "@parley/tls";
+import { Callers, runningAmong } from "./callers.ts";
 import { chainAt } from "./chain.ts";
 import type { SetAddressFlags } from "./commands.ts";
+import { type AsCaller, actAsOwner, otherOwnerOf } from "./folder-owner.ts";
 import { checkPort, checkPorts } from "./machine.ts";
 import { chatLink, serverIn } from "./own-server.ts";
 import { listeningNotes, movedPlace, presentHost } from "./place.ts";
-import { askStarted, checkService, logHint, start, stayIf, stop } from "./service.ts";
+import { askOwn, askStarted, checkService, logHint, start, stayIf, stop } from "./service.ts";
 
 const CONTACT_MS_MAX = 15_000;
-/** For so long, a frame that was sent to the old address may be on its way. */
-const IN_FLIGHT_MS = 500;
 
 export async function setAddress(flags: SetAddressFlags): Promise<void> {
   const folder = new ServerFolder(flags.data);
+  if (flags.foreground && otherOwnerOf(folder) !== undefined)
+    throw new UsageError(
+      `Another user owns ${folder.path}. With --foreground, run this as that user.`,
+    );
+  const asCaller = actAsOwner(folder);
   const old = serverIn(folder);
   if (!flags.foreground) checkService(folder);
   const own = ownAddresses();
   const wasOwn = new KnownAddresses(folder).ownHost === old.host;
   const address = flags.address ?? { host: presentHost(old, wasOwn, own) };
   const place = movedPlace(old, address, flags, own);
-  await checkMove(folder, old, place, flags);
+  await checkMove(folder, old, place, flags, asCaller);
+  await warnIfNeeded(folder, old);
 
   writePrivately();
-  stop(folder, old);
+  await stop(folder, old, asCaller);
   const known = new KnownAddresses(folder);
   known.notePeers(flags.peers?.filter(({ id }) => id !== old.id) ?? []);
   known.noteOwnHost(own.has(place.host) ? place.host : "");
   folder.writePlace(place);
-  await start(folder, old.id, flags.foreground);
+  await asCaller(() => start(folder, old.id, flags.foreground));
 
   const self = serverIn(folder);
-  const status = await untilInContact(folder, self, flags.foreground);
-  const problem = problemOf(folder, self, status, flags.foreground);
+  const { status, missing } = await untilInContact(folder, self, flags.foreground);
+  const notCalling = await runningAmong(missing, (at) => hasMemberAt(folder, at));
+  const problem = problemOf(folder, self, status, notCalling, flags.foreground);
   if (problem !== undefined) {
     printLines([`parley: ${problem}`], process.stderr);
     process.exitCode = ExitCode.failure;
@@ -56,7 +63,13 @@ export async function setAddress(flags: SetAddressFlags): Promise<void> {
 }
 
 /** Before the server is stopped. */
-async function checkMove(folder: ServerFolder, old: ServerNode, to: Place, flags: SetAddressFlags) {
+async function checkMove(
+  folder: ServerFolder,
+  old: ServerNode,
+  to: Place,
+  flags: SetAddressFlags,
+  asCaller: AsCaller,
+) {
   const { https, join } = folder.load();
   const address = formatAddress(to);
   const peers = flags.peers?.filter(({ id }) => id !== old.id).map((one) => one.address) ?? join;
@@ -68,10 +81,10 @@ async function checkMove(folder: ServerFolder, old: ServerNode, to: Place, flags
     // It still holds its own ports, so for those only the addresses can be tried.
     for (const host of [to.listenHost, to.httpsListenHost ?? to.listenHost])
       await checkPort(host, 0);
-    if (to.port !== old.port) await checkPorts(to, undefined);
+    if (to.port !== old.port) await asCaller(() => checkPorts(to, undefined));
     return;
   }
-  await checkPorts(to, https);
+  await asCaller(() => checkPorts(to, https));
   // Two copies of one server could each vote in the same election (P9).
   const answer = await chainAt(old.address);
   if (answer?.own.subject === new X509Certificate(folder.read("certificate")).subject)
@@ -80,44 +93,61 @@ async function checkMove(folder: ServerFolder, old: ServerNode, to: Place, flags
     );
 }
 
+/** It is no refusal, because a lone server has to move too. */
+async function warnIfNeeded(folder: ServerFolder, { id }: ServerNode): Promise<void> {
+  const status = await askOwn(folder, "status", {}).catch(() => undefined);
+  const reason = status?.hasQuorum ? whyNotStop(status, id) : undefined;
+  if (reason === undefined) return;
+  const warning = `warning: Writes may stop until server ${id} is back, because ${reason}.`;
+  printLines([warning], process.stderr);
+}
+
+async function hasMemberAt(folder: ServerFolder, address: string): Promise<boolean> {
+  const chain = await chainAt(address);
+  return chain !== undefined && pinOf(chain.root.raw) === pinOf(folder.read("authority"));
+}
+
 function isCertified(folder: ServerFolder, { host }: ServerNode): boolean {
   return namesHost(new X509Certificate(folder.read("certificate")), host);
 }
 
-/**
- * Waits for the members to call the new address. One may first have called the old one, which it
- * gives up when this server's link to it opens. So only what it sends after that counts.
- */
-async function untilInContact(folder: ServerFolder, self: ServerNode, isInForeground: boolean) {
-  let status = await askStarted(folder, "status", {}, isInForeground);
-  const untilMs = performance.now() + CONTACT_MS_MAX;
-  let linkedAtMs: number | undefined;
-  while (performance.now() < untilMs && !status.removed) {
-    const areAllReady = status.members.every(({ healthy, ready }) => healthy && ready);
-    const nowMs = performance.now();
-    linkedAtMs = areAllReady ? (linkedAtMs ?? nowMs) : undefined;
-    const heardAtMs = nowMs - Math.max(...status.members.map((one) => one.lastContactMs));
-    const haveAllCalled = linkedAtMs !== undefined && heardAtMs > linkedAtMs + IN_FLIGHT_MS;
-    if (status.hasQuorum && haveAllCalled && isCertified(folder, self)) break;
-    await delay(250);
-    status = await askStarted(folder, "status", {}, isInForeground);
+/** Waits for the members to call the new address. `missing` are those that have not. */
+async function untilInContact(
+  folder: ServerFolder,
+  self: ServerNode,
+  isInForeground: boolean,
+): Promise<{ status: StatusResponse; missing: Member[] }> {
+  const callers = new Callers();
+  let untilMs: number | undefined;
+  for (; ; await delay(250)) {
+    const status = await askStarted(folder, "status", {}, isInForeground);
+    untilMs ??= performance.now() + CONTACT_MS_MAX;
+    const missing = callers.missingIn(status, performance.now());
+    const areAllReady = status.hasQuorum && status.members.every(({ ready }) => ready);
+    const isDone = areAllReady && missing.length === 0 && isCertified(folder, self);
+    if (isDone || status.removed || performance.now() > untilMs) return { status, missing };
   }
-  return status;
+}
+
+function namesOf(members: readonly Member[]): string {
+  return members.map(({ id, address }) => `n${id} at ${address}`).join(", ");
 }
 
 function problemOf(
   folder: ServerFolder,
   self: ServerNode,
   { members, hasQuorum, removed }: StatusResponse,
+  notCalling: readonly Member[],
   isInForeground: boolean,
 ): string | undefined {
   const runs = `Server ${self.id} now runs at ${self.address}`;
   if (removed) return `${runs}, but was removed. Run \`parley cluster reset\`, and join again.`;
+  const remedy = `Check the address, and that port ${self.port} is open both ways. Name members that have moved too with --peers.`;
+  if (notCalling.length > 0)
+    return `${runs}, but these members run and don't call it there: ${namesOf(notCalling)}. ${remedy}`;
   const silent = members.filter(({ healthy }) => !healthy);
-  if (silent.length > 0 && (!hasQuorum || silent.length === members.length - 1)) {
-    const names = silent.map(({ id, address }) => `n${id} at ${address}`).join(", ");
-    return `${runs}, but has no contact with ${names}. Check the address, and that port ${self.port} is open both ways. Name members that have moved too with --peers.`;
-  }
+  if (silent.length > 0 && (!hasQuorum || silent.length === members.length - 1))
+    return `${runs}, but has no contact with ${namesOf(silent)}. ${remedy}`;
   if (!hasQuorum) return `${runs}, but has no leader yet. ${logHint(isInForeground)}`;
   if (isCertified(folder, self)) return undefined;
   return `${runs}, but has no certificate for it yet. ${logHint(isInForeground)}`;

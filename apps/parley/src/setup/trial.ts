@@ -17,17 +17,21 @@ import { reasonOf } from "@parley/platform/errors";
 import { writePrivately } from "@parley/platform/files";
 import { ownAddresses } from "@parley/platform/own-addresses";
 import type { InitFlags } from "./commands.ts";
+import { becomeOwner } from "./folder-owner.ts";
 import { makeSecrets } from "./init.ts";
 import { checkPorts } from "./machine.ts";
 import { serverIn } from "./own-server.ts";
 import { newPlace } from "./place.ts";
-import { restoreInto, settingsOfBackup } from "./restore.ts";
+import { openGivenFiles, restoreInto, settingsOfBackup } from "./restore.ts";
 import { currentStatus, runHere, stayIf } from "./service.ts";
 
 const LISTEN = { host: "127.0.0.1", port: 7500 };
 
 export async function runTrial(flags: InitFlags): Promise<void> {
   const named = new ServerFolder(flags.data);
+  const given = flags.settings === undefined ? undefined : collectSettings(flags.settings);
+  const opened = await openGivenFiles(flags);
+  becomeOwner(named);
   const live = named.has("config") ? named : undefined;
   const place = newPlace({ ...flags, listen: flags.listen ?? LISTEN }, ownAddresses());
   await checkPorts(place, undefined);
@@ -36,7 +40,6 @@ export async function runTrial(flags: InitFlags): Promise<void> {
   const folder = new ServerFolder(makeTrialFolder(live?.path, parent));
 
   // Until the backup is open, these settings say how to reach its bucket.
-  const given = flags.settings === undefined ? undefined : collectSettings(flags.settings);
   await makeSecrets(folder, place);
   folder.writeSettings(given ?? live?.settings ?? NO_SETTINGS);
   folder.writeConfig({ id: 1, ...place, isWitness: false }, []);
@@ -45,6 +48,7 @@ export async function runTrial(flags: InitFlags): Promise<void> {
     folder,
     serverIn(folder),
     flags.sealingSecret ? flags : { ...flags, ...liveSecret },
+    opened,
   );
   const settings = settingsOfBackup(folder, serverIn(folder)) ?? given ?? NO_SETTINGS;
   folder.writeSettings(withoutSections(settings, ["https", "backup"]));
