@@ -164,6 +164,14 @@ export class SmallInternet {
     return child.once("close", () => this.#programs.delete(child));
   }
 
+  /** A script whose input and output are piped, until the end of it all. It trusts the authority. */
+  spawnNode(number: number, args: readonly string[]): ChildProcess {
+    const { node, env } = this.#options(number);
+    const child = spawn("env", [...node, ...args], { env: { ...process.env, ...env } });
+    this.#programs.add(child);
+    return child.once("close", () => this.#programs.delete(child));
+  }
+
   async stop(child: ChildProcess): Promise<void> {
     if (!this.#programs.has(child)) return;
     child.kill();
