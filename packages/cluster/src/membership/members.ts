@@ -72,8 +72,11 @@ export class Members {
     this.membership = membership;
     this.asOf = asOf;
     this.#witnesses = this.#findWitnesses();
-    for (const raftId of this.#met.keys()) {
-      if (standingOf(membership, raftId) !== "expected") this.#met.delete(raftId);
+    for (const [raftId, { address, httpAddress }] of this.#met) {
+      if (standingOf(membership, raftId) === "expected") continue;
+      this.#met.delete(raftId);
+      // The table has the address at which it joined, and it may have moved since.
+      this.#places.set(raftId, { address, httpAddress });
     }
     for (const raftId of this.#places.keys()) {
       if (standingOf(membership, raftId) === "removed") this.#places.delete(raftId);
