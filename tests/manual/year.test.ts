@@ -130,7 +130,7 @@ function publicKeyOf(certificate: string): string {
   return String(new X509Certificate(certificate).publicKey.export({ type: "spki", format: "pem" }));
 }
 
-const linesOf = (heading: string) => block("set-up", heading).trim().split("\n");
+const linesOf = (page: string, heading: string) => block(page, heading).trim().split("\n");
 
 /** The DNS records come first. */
 async function setUp(operator: Operator): Promise<void> {
@@ -139,8 +139,10 @@ async function setUp(operator: Operator): Promise<void> {
   const settings = operator.net.save("settings.yaml", SETTINGS);
   const init = `${block("set-up", "The first machine").trim()} --settings ${settings}`;
   const [, setupToken] = /#setup=(\S+)/.exec(await operator.host(1).run(init)) ?? [];
-  await operator.addMachine(linesOf("Add machines"), 1, 2);
-  expect(await operator.addMachine(linesOf("Add machines"), 2, 3)).toContain("Any 1 machine");
+  await operator.addMachine(linesOf("set-up", "Add machines"), 1, 2);
+  expect(await operator.addMachine(linesOf("set-up", "Add machines"), 2, 3)).toContain(
+    "Any 1 machine",
+  );
   await operator.untilHealthy();
   const few = { writers: 1, subscribers: 1, rooms: 1, pauseMs: 200 };
   const options = { servers: [`https://${DOMAIN}`], tls: {}, setupToken, ...few };
@@ -186,7 +188,9 @@ async function loseDisk(operator: Operator): Promise<void> {
   await operator.updateDns();
   await operator.askWriter({ do: "progress", count: 5 });
   await operator.rent(4, 1, NEXT_RELEASE);
-  expect(await operator.addMachine(linesOf("Replace a machine"), 3, 4)).toContain("Any 1 machine");
+  expect(await operator.addMachine(linesOf("grow", "Replace a machine"), 3, 4)).toContain(
+    "Any 1 machine",
+  );
   await operator.updateDns();
   await operator.host(2).run(block("https", "Order certificates now"));
   await operator.host(2).run(block("secure", "Replace the secrets of a lost disk"));

@@ -26,6 +26,8 @@ interface Fault {
   readonly never?: RegExp;
   /** The machine of the commands, and the server of the console. */
   readonly from: { readonly commands: number; readonly console: number };
+  /** The exit code of `status`, if the machine's own server can't answer. */
+  readonly statusCode?: number;
   /** What `backup` and `apply-settings` must do meanwhile. */
   readonly meanwhile?: () => Promise<void>;
 }
@@ -93,6 +95,7 @@ const FAULTS: readonly Fault[] = [
       await expectNoWarning(3);
     },
     says: [/n3 has been silent for .* Its disk was nearly full/],
+    statusCode: 4,
     never: N3_IS_FINE,
     from: { commands: 3, console: 2 },
     meanwhile: () => expectCurrentBackup(3),
@@ -333,7 +336,7 @@ describe.skipIf(problem !== undefined)("P16: reports are true", IN_ORDER, () => 
 
   test("a healthy cluster gets no warning", () => expectNoWarning(1));
 
-  test.for(FAULTS)("$name", async ({ make, mend, says, never, from, meanwhile }) => {
+  test.for(FAULTS)("$name", async ({ make, mend, says, never, from, statusCode, meanwhile }) => {
     const expectTrue = (report: string) => {
       for (const cause of says) expect(report).toMatch(cause);
       if (never) expect(report).not.toMatch(never);
@@ -346,7 +349,7 @@ describe.skipIf(problem !== undefined)("P16: reports are true", IN_ORDER, () => 
     await make();
     await eventually(async () => expectTrue(await consoleAt(from.console)));
     await Promise.all([
-      eventually(() => expectFromCommand("status", 0)),
+      eventually(() => expectFromCommand("status", statusCode ?? 0)),
       eventually(() => expectFromCommand("doctor", 1)),
     ]);
     await meanwhile?.();

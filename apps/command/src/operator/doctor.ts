@@ -1,5 +1,5 @@
 // `parley cluster doctor`: what would let the chat down when a machine fails, seen from here.
-import { randomBytes } from "node:crypto";
+import { randomBytes, randomUUID } from "node:crypto";
 import { open, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { pc } from "@parley/platform/colours";
@@ -40,10 +40,10 @@ export const commands: Commands = {
 };
 
 async function probeDisk(folder: string): Promise<Probed> {
-  const path = join(folder, `doctor-${process.pid}.tmp`);
+  const path = join(folder, `doctor-${randomUUID()}.tmp`);
   const timesMs: number[] = [];
   try {
-    const file = await open(path, "w", 0o600);
+    const file = await open(path, "wx", 0o600);
     try {
       while (timesMs.length < SYNCS) {
         const startMs = performance.now();

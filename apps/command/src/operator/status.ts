@@ -41,6 +41,9 @@ export const commands: Commands = {
       const status = await shownStatus(from);
       if (id === undefined) {
         print(typed("StatusResponse", status), statusLines(status));
+        // Scripts restart this machine's server by the exit code, whatever the others have said.
+        if (from.own && (await statusOfNamed(from)) === undefined)
+          process.exitCode = ExitCode.unavailable;
         if (flags.json) return;
         // These come last, because a silent address takes seconds.
         const problems = [...ownMembershipProblems(from, status), ...(await dnsProblems(status))];

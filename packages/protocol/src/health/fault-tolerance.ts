@@ -14,13 +14,17 @@ interface Tolerance {
   readonly sentence: string;
 }
 
+const CAUGHT_UP_BYTES_MAX = 1024 * 1024;
+
 const votes = ({ role }: Member) => role !== MemberRole.MEMBER_ROLE_LEARNER;
 
 /** Why the cluster can't count on this voter when another fails. */
 function weaknessOf(voter: Member, status: StatusResponse): string | undefined {
   if (voter.diverged || !voter.healthy) return healthOf(voter, status);
   if (voter.storage?.diskLow) return "out of disk space";
-  if (voter.problems.length > 0 && isUnready(voter)) return "not ready";
+  // A new voter's report that it is ready is on its way for a moment, so that alone says little.
+  const hasCause = voter.problems.length > 0 || voter.bytesToGo > CAUGHT_UP_BYTES_MAX;
+  if (hasCause && isUnready(voter)) return "not ready";
   // Of two voters without a link, only one counts.
   const peers = unlinkedPeersOf(voter, status).filter((peer) => votes(peer) && peer.id < voter.id);
   return peers.length > 0 ? `cut off from ${namesOf(peers)}` : undefined;

@@ -109,6 +109,10 @@ function peerPorts(status: StatusResponse, { closedPorts }: Probed): Finding[] {
 }
 
 function dns(status: StatusResponse, { names = [] }: Probed): Finding[] {
+  if (status.members.some((one) => one.id === status.nodeId && !hasChat(one))) {
+    const text = `n${status.nodeId} is a witness, and knows no names or certificates. Ask a data node.`;
+    return [{ check: "DNS and HTTPS", ok: false, text }];
+  }
   const older = status.members.filter((one) => hasChat(one) && one.version === undefined);
   const fine =
     names.length === 0

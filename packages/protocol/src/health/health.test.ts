@@ -33,6 +33,7 @@ test.each<[Partial<Member>[], string]>([
   [[FULL], "n1 is out of disk space. Nobody can write."],
   [[{}, {}, { ready: false, problems: ["damage"] }], "n3 is not ready. No machine may fail."],
   [[{}, {}, { ...DOWN, diverged: true }], "n3 is diverged. No machine may fail."],
+  [[{}, {}, { ready: false, bytesToGo: 2 ** 30 }], "n3 is not ready. No machine may fail."],
   [[{}, DOWN], "n1 can't reach n2. Nobody can write."],
 ])("fault tolerance %#", (members, sentence) => {
   expect(toleranceOf(statusOf(members)).sentence).toContain(sentence);
@@ -70,4 +71,9 @@ test("an ok names the members that it can't vouch for", () => {
   const { findings, servers } = reportOf(statusOf([{}, OLDER, DOWN]), {});
   expect(findings.find(({ check }) => check === "disk")?.text).toMatch("n2 and n3 could not be");
   expect(servers).toMatchObject([{ version: "0.5.0" }, { version: "<0.5.0" }, { health: "down" }]);
+});
+
+test("a witness vouches for no name or certificate", () => {
+  const { findings } = reportOf({ ...statusOf([{}, {}, WITNESS]), nodeId: 3 }, {});
+  expect(findings.find(({ check }) => check === "DNS and HTTPS")).toMatchObject({ ok: false });
 });
