@@ -12,6 +12,7 @@ import type { SmallInternet } from "../harness/small-internet.ts";
 const BOOT = `
   umask 022
   mkdir -p home opt/bin run/systemd/system var/{cache,lib,log,tmp}
+  chmod 1777 var/tmp
   cp -a /etc etc
   cp --remove-destination ../{resolv.conf,nsswitch.conf,hosts,trusted.crt} etc/
   chmod a+r etc/{resolv.conf,nsswitch.conf,hosts,trusted.crt}

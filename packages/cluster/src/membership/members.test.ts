@@ -9,7 +9,8 @@ const membershipOf = (...ids: number[]) => ({
   ...EMPTY_CONF_STATE,
   voters: ids,
   servers: ids.map(server),
-  lastRaftId: Math.max(...ids),
+  nextRaftId: Math.max(...ids) + 1,
+  lastChangeId: "",
 });
 
 test("a new server that replays the log keeps calling a moved member where it is now", () => {
