@@ -8,6 +8,7 @@ import {
   HAS_HISTORY,
   RELEASE_0_2_0,
   RELEASE_0_3_0,
+  RELEASE_0_4_0,
   type Release,
   ROLLING_RELEASES,
 } from "../harness/program-before.ts";
@@ -39,6 +40,29 @@ function untilStateVersion(lab: Lab, version: number): Promise<void> {
 /** Of the server that has logged last. */
 function commandLineOf({ journal }: Machine): string {
   return readFileSync(`/proc/${journal.match(/(?<="pid":)\d+/g)?.at(-1)}/cmdline`, "utf8");
+}
+
+function runOnFirst(lab: Lab, heading: string): Promise<string> {
+  return lab.own.run(`${block(heading).trim()} --server 10.0.0.1:7400`);
+}
+
+/** All servers are upgraded. The hold is obeyed by a leader that stored it with its old program. */
+async function goBackAndRelease(lab: Lab, release: Release): Promise<void> {
+  await lead(lab, 2);
+  for (const program of [release, undefined]) {
+    await waitUntilItCanStop(lab, 3);
+    await replaceProgram(lab, 3, program);
+    const known = program?.stateVersion ?? STATE_VERSION;
+    await until(async () => {
+      const third = (await lab.statusOf(2))?.members.find(({ id }) => id === 3);
+      return third?.ready === true && third.stateVersion === known;
+    }, `n3 with a program of state version ${known}`);
+  }
+  expect(await lab.statusOf(2)).toMatchObject({
+    stateVersion: release.stateVersion,
+    stateVersionHeld: true,
+  });
+  await runOnFirst(lab, "Release the state version");
 }
 
 /** As a member and as a newcomer. */
@@ -82,11 +106,17 @@ describe.runIf(HAS_HISTORY)("the manual's upgrade", { timeout: 600_000 }, () => 
         if (n === 3) {
           expect(await lab.statusOf(1)).toMatchObject({ stateVersion: release.stateVersion });
         }
+        // One server is upgraded by now. The two others, of which one leads, store the hold too.
+        if (n === 2 && release === RELEASE_0_4_0) {
+          const held = await runOnFirst(lab, "Hold the state version");
+          expect(held).toContain(`stays at ${release.stateVersion} until`);
+        }
         await replaceProgram(lab, n);
       }
       const checked = await lab.own.run(block("Check the result"));
       expect(checked.match(/^n\d .* ok$/gm)).toHaveLength(3);
       for (const n of ALL) expect(commandLineOf(lab.machine(n))).toContain(PARLEY);
+      if (release === RELEASE_0_4_0) await goBackAndRelease(lab, release);
       await untilStateVersion(lab, STATE_VERSION);
       await untilWritten(writer);
       await lab.verify(writer, ALL);

@@ -1,7 +1,7 @@
 // `parley server` as a process: from its flags to a running server, and on to a signal or an error.
 import { flushCompileCache } from "node:module";
 import { setFlagsFromString } from "node:v8";
-import { RemovedDisk } from "@parley/cluster";
+import { electionMsOf, RemovedDisk } from "@parley/cluster";
 import { configOf, type ServerFlags, selfIn } from "@parley/config";
 import { writePrivately } from "@parley/platform/files";
 import type { Pod } from "./kubernetes/pod.ts";
@@ -51,7 +51,7 @@ export async function runServer(flags: ServerFlags, more: Partial<ServerOptions>
       const options = { config, self, logger, onFatal, onDiverged, upkeep, rollout };
       server = new ParleyServer({ ...options, ...more, isFirstStart });
       const end = await Promise.race([
-        serve(server, { pod, upkeep, rollout }, turn.signal),
+        serve(server, { config, pod, upkeep, rollout }, turn.signal),
         diverged.promise,
       ]);
       turn.abort();
@@ -73,6 +73,7 @@ export async function runServer(flags: ServerFlags, more: Partial<ServerOptions>
       end.apply();
     } catch (error) {
       if (upkeep?.settings.goBack(error)) {
+        turn.abort();
         await server?.stop(0);
         continue;
       }
@@ -105,6 +106,7 @@ function installationOf(flags: ServerFlags): Installation | undefined {
 }
 
 interface Companions {
+  readonly config: ServerOptions["config"];
   readonly pod: Pod | undefined;
   readonly upkeep: Upkeep | undefined;
   readonly rollout: Rollout;
@@ -113,7 +115,7 @@ interface Companions {
 /** Resolves in a pod that is to join again, and when it is this server's turn to restart. */
 async function serve(
   server: ParleyServer,
-  { pod, upkeep, rollout }: Companions,
+  { config, pod, upkeep, rollout }: Companions,
   signal: AbortSignal,
 ): Promise<"removed" | PendingRestart> {
   try {
@@ -126,7 +128,7 @@ async function serve(
   const { replica } = server;
   if (replica === undefined) return await new Promise<never>(() => {});
   const ends = [
-    upkeep?.run(replica, signal),
+    upkeep?.run(replica, electionMsOf(config.tuning), signal),
     rollout.untilTurn(replica, signal),
     pod?.untilRecalled(replica).then(() => "removed" as const),
   ];

@@ -6,7 +6,7 @@ import { filesBucket, probeBucket } from "@parley/bucket";
 import type { BucketPort, Contact, DependencyKind } from "@parley/chat";
 import { type PeerTransport, RareWarnings, type RolloutPort } from "@parley/cluster";
 import type { ClusterConfig, ServerNode } from "@parley/config";
-import { LOOPBACK, Networks, sharedSettings } from "@parley/config";
+import { inheritedSections, LOOPBACK, Networks, sharedSettings } from "@parley/config";
 import { operatorTokenHash, type SetupToken } from "@parley/config/secrets";
 import { ChatNode, type Probes } from "@parley/node";
 import { formatAddress } from "@parley/platform/addresses";
@@ -288,7 +288,7 @@ export class ParleyServer {
         priority: self.priority,
         tuning: { ...config.tuning, standbySessionsBelow: this.#connectionsMax / 2 },
         settings: { ...sharedSettings(config, self), ...this.#options.upkeep?.comparedSettings },
-        takesSettings: config.join.length > 0 && !config.hasClusterSettings,
+        inheritedSections: inheritedSections(config),
         // The node reads these two when it begins to serve: by then it knows where it listens.
         get statusRequiresLogin() {
           return isOpen();

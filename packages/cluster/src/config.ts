@@ -64,8 +64,8 @@ export interface ClusterConfig {
   /** Agrees with this node's entry in `nodes`, if it has one. */
   readonly isWitness?: boolean;
   readonly tuning: ClusterTuning;
-  /** Timing and autopilot are not configured here: take them from the cluster on joining. */
-  readonly takesSettings?: boolean;
+  /** These are not configured here: take them from the cluster on joining. */
+  readonly inheritedSections?: readonly InheritableSection[];
   /** The application's settings that should be the same on all servers, in words. */
   readonly settings?: Readonly<Record<string, string>>;
   /** This program's release, which operators are shown. */
@@ -84,6 +84,22 @@ export function knownNodes({ nodes, knownPeers = [] }: ClusterConfig): Configure
 export function settingsOf(tuning: ClusterTuning): ClusterSettings {
   const { tickMs, heartbeatTicks, electionTicks, autopilotDeadMs, autopilotVotersMin } = tuning;
   return { tickMs, heartbeatTicks, electionTicks, autopilotDeadMs, autopilotVotersMin };
+}
+
+export const INHERITABLE_SECTIONS = ["timing", "autopilot"] as const;
+export type InheritableSection = (typeof INHERITABLE_SECTIONS)[number];
+
+/** The part of what it was told that a joining server takes. */
+export function inheritedSettings(
+  told: ClusterSettings | undefined,
+  sections: readonly InheritableSection[] = [],
+): Partial<ClusterSettings> {
+  if (told === undefined) return {};
+  const { autopilotDeadMs, autopilotVotersMin, ...timing } = told;
+  return {
+    ...(sections.includes("timing") && timing),
+    ...(sections.includes("autopilot") && { autopilotDeadMs, autopilotVotersMin }),
+  };
 }
 
 export function electionMsOf({ electionTicks, tickMs }: ClusterTuning): number {

@@ -24,3 +24,5 @@ export const DATA_FOLDER = "/var/lib/parley";
 export const GRPC_PORT = 7400;
 export const CONFIG_FILE = "parley.yaml";
 export const SETTINGS_FILE = "settings.yaml";
+/** Beside the shared settings: the sections that were removed from them, one on each line. */
+export const REMOVED_SECTIONS_FILE = "removed-sections.txt";

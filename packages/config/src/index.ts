@@ -15,6 +15,7 @@ export { type CheckFlags, configOf, type ServerFlags, selfIn } from "./flags.ts"
 export { domainIn, type HttpsConfig, httpsOrigin, nameOfNode } from "./https.ts";
 export {
   type ClusterConfig,
+  inheritedSections,
   loadConfig,
   ownNode,
   type PushConfig,

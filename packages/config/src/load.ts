@@ -2,7 +2,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { DEFAULT_TUNING, type NodeTuning } from "@parley/chat/config";
-import { type ConfiguredNode, electionMsOf } from "@parley/cluster/config";
+import {
+  type ConfiguredNode,
+  electionMsOf,
+  INHERITABLE_SECTIONS,
+  type InheritableSection,
+} from "@parley/cluster/config";
 import { formatAddress } from "@parley/platform/addresses";
 import { reasonOf } from "@parley/platform/errors";
 import { pathIn, strayWarning } from "@parley/platform/paths";
@@ -20,6 +25,7 @@ import {
   CONNECTIONS_MAX_DEFAULT,
   defaultHttpPort,
   PUSH_TIMEOUT_SECONDS,
+  REMOVED_SECTIONS_FILE,
   SETTINGS_FILE,
 } from "./defaults.ts";
 import { type HttpsConfig, httpsOrigin, nameOfNode } from "./https.ts";
@@ -88,8 +94,10 @@ export interface ClusterConfig {
   /** Undefined: plain text. The files of the other nodes are on other machines. */
   readonly tls: { filesOf(nodeId: number): TlsFiles } | undefined;
   readonly tuning: NodeTuning;
-  /** The file has cluster-wide settings: timing or autopilot. */
+  /** The server's own file has cluster-wide settings: timing or autopilot. */
   readonly hasClusterSettings: boolean;
+  /** Which of those two the shared settings have, or once had. */
+  readonly everSharedSections: readonly InheritableSection[];
   readonly connectionsMax: number;
   /** Trusted to say whom they call for. */
   readonly proxies: Networks;
@@ -338,6 +346,7 @@ function parse(file: string, text: string, options: ParseOptions): ClusterConfig
     tls,
     tuning,
     hasClusterSettings: parsed.timing !== undefined || parsed.autopilot !== undefined,
+    everSharedSections: [],
     connectionsMax: parsed.limits?.connections_max ?? CONNECTIONS_MAX_DEFAULT,
     proxies: new Networks([...LOOPBACK, ...(parsed.http?.trusted_proxies ?? [])]),
     metricsFor: parsed.http?.metrics_for && new Networks(parsed.http.metrics_for),
@@ -385,7 +394,28 @@ export function loadConfig(
   if (!own.isManaged || (shared === undefined && !existsSync(sharedFile))) return own;
   const sharedText = shared ?? textOf(sharedFile);
   // They come first, so that the line numbers of their mistakes are right.
-  return parseConfig(sharedFile, `${sharedText}\n${withoutShared(text, sharedText)}`, options);
+  const config = parseConfig(
+    sharedFile,
+    `${sharedText}\n${withoutShared(text, sharedText)}`,
+    options,
+  );
+  const removed = removedSectionsIn(dirname(file));
+  const sections = parseDocument(sharedText);
+  const everSharedSections = INHERITABLE_SECTIONS.filter(
+    (name) => sections.has(name) || removed.includes(name),
+  );
+  return { ...config, hasClusterSettings: own.hasClusterSettings, everSharedSections };
+}
+
+/** Where a server uses what it was told when it joined. A removed section must not return so. */
+export function inheritedSections(config: ClusterConfig): InheritableSection[] {
+  if (config.join.length === 0 || config.hasClusterSettings) return [];
+  return INHERITABLE_SECTIONS.filter((name) => !config.everSharedSections.includes(name));
+}
+
+export function removedSectionsIn(folder: string): string[] {
+  const file = join(folder, REMOVED_SECTIONS_FILE);
+  return existsSync(file) ? textOf(file).trim().split("\n") : [];
 }
 
 /** A server's own `timing`, `autopilot` and `peer_transport` apply only until they are shared. */

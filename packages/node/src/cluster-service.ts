@@ -2,7 +2,6 @@
 
 import type { Caller, Dependencies } from "@parley/chat";
 import { commandOf, denied, ensure, isId, NOBODY, STATE_VERSION_0_3_0 } from "@parley/chat";
-import { RecordKey } from "@parley/chat/cluster";
 import { storedPieces } from "@parley/chat/files";
 import type {
   CallContext,
@@ -56,7 +55,7 @@ import { Move } from "./files/move.ts";
 import { type ManagementPort, ManagementService, type SecretsPorts } from "./management.ts";
 import type { Operators } from "./operators.ts";
 import { describeOperator, type Operator } from "./operators.ts";
-import { changeRecord } from "./records.ts";
+import { holdVersion, releaseVersion } from "./state-version-hold.ts";
 import { StatusWatchers } from "./status-watchers.ts";
 
 const ANSWER_MS = 300;
@@ -253,7 +252,7 @@ export class ClusterService extends ManagementService {
       if (isWitness === true) throw witnessError();
       const { accessCache } = replica;
       const host = { accessCache, clock, node: chat.node };
-      await changeRecord(host, RecordKey.stateVersionHold, () => (held ? "held" : ""));
+      await (held ? holdVersion(host, replica) : releaseVersion(host));
       this.#audit(operator, "cluster.change", action, context);
       return HoldStateVersionResponse.encode({ stateVersion: accessCache.stateVersion }).finish();
     });

@@ -6,10 +6,10 @@ import type { ChatJobHost } from "./job-host.ts";
 
 const CHANGE_MS_MAX = 10_000;
 
-type Host = Pick<ChatJobHost, "accessCache" | "clock" | "node">;
+export type RecordHost = Pick<ChatJobHost, "accessCache" | "clock" | "node">;
 
 /** From this node's memory, so it works without a majority. Empty if it is absent. */
-export function recordOf({ accessCache }: Pick<Host, "accessCache">, key: number): string {
+export function recordOf({ accessCache }: Pick<RecordHost, "accessCache">, key: number): string {
   return CACHED_RECORDS.in(accessCache).get(key)?.value ?? "";
 }
 
@@ -18,7 +18,7 @@ export function recordOf({ accessCache }: Pick<Host, "accessCache">, key: number
  * result, and must then leave that as it is. Resolves with the value that is stored.
  */
 export async function changeRecord(
-  { accessCache, clock, node }: Host,
+  { accessCache, clock, node }: RecordHost,
   key: number,
   change: (value: string) => string,
 ): Promise<string> {

@@ -11,8 +11,9 @@ import type {
   OutgoingLink,
   OutgoingLinkEvents,
   PeerTransport,
+  RolloutPort,
 } from "@parley/cluster";
-import { settingsOf } from "@parley/cluster/config";
+import { INHERITABLE_SECTIONS, settingsOf } from "@parley/cluster/config";
 import { ChatNode, type NodeServices } from "@parley/node";
 import {
   ClientFrame,
@@ -43,6 +44,8 @@ export class LocalNetwork {
   tamper: ((target: string, frame: Uint8Array) => Uint8Array | undefined) | undefined;
   /** Whether the frames that a node sends on its own links are lost. */
   isLost: ((source: string) => boolean) | undefined;
+  /** Decides when a frame arrives that a node sends on its own links. */
+  schedule = (_source: string, deliver: () => void): unknown => setImmediate(deliver);
 
   transport(address: string): PeerTransport {
     return {
@@ -109,7 +112,7 @@ export class LocalNetwork {
         if (ended) return false;
         if (this.isLost?.(source)) return true;
         const sent = this.tamper?.(target, frame) ?? frame;
-        setImmediate(() => ended || incoming?.onFrame(sent));
+        this.schedule(source, () => ended || incoming?.onFrame(sent));
         return true;
       },
       close: () => {
@@ -141,6 +144,7 @@ export class LocalCluster {
   readonly nodes = new Map<number, ChatNode>();
   /** Every node that starts from now on runs these. */
   readonly jobs: JobFactory[] = [];
+  rollout: RolloutPort | undefined;
   readonly fatal: unknown[] = [];
   readonly #said = new Map<number, string[]>();
 
@@ -205,7 +209,7 @@ export class LocalCluster {
         // Whoever joins is told the rest by its cluster.
         tuning:
           join.length === 0 ? this.#tuning : { ...this.#tuning, ...settingsOf(DEFAULT_TUNING) },
-        takesSettings: join.length > 0,
+        inheritedSections: join.length > 0 ? INHERITABLE_SECTIONS : [],
         statusRequiresLogin: false,
         operatorTokenHash: sha256(new TextEncoder().encode(OPERATOR_TOKEN)),
       },
@@ -236,6 +240,7 @@ export class LocalCluster {
           verify: async (password, phc) => phc === `plain:${password}`,
         },
         sha256,
+        rollout: this.rollout,
         logger: this.#logger(id),
         onFatal: (error) => this.fatal.push(error),
       },

@@ -58,3 +58,15 @@ test("nor without a majority, nor during a change", () => {
   expect(answer([{}, {}], { hasQuorum: false })).toContain("no majority");
   expect(answer([{}, {}], { joint: true })).toContain("change is in progress");
 });
+
+test.for([
+  ["a follower that waits for its turn", 1, {}, false],
+  ["a follower that waits for the operator", 1, { needsOperator: true }, true],
+  ["a leader that goes last", 3, {}, true],
+  ["a leader that asks for its turn", 3, { request: 7 }, false],
+] as const)("beside %s", ([, leaderId, report, canStop]) => {
+  const rollout = messageOf(RolloutReport, { purpose: "Parley 7.1.0", ...report });
+  expect(answer([{}, { rollout }], { leaderId })).toEqual(
+    canStop ? undefined : expect.stringContaining("n3 is about to restart"),
+  );
+});

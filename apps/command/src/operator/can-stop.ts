@@ -12,10 +12,17 @@ export function withReadiness(member: Member, reporterVersion: number): Member {
   return { ...member, ready: member.lag <= LAG_MAX };
 }
 
+/** A leader goes last, so it stays until it asks for its turn. */
+function isAboutToRestart({ id, rollout }: Member, leader: Member): boolean {
+  if (rollout === undefined) return false;
+  if (rollout.request !== 0) return true;
+  return id !== leader.id && rollout.purpose !== "" && !rollout.needsOperator;
+}
+
 /** Why the cluster can't count on this member now. */
 function unfitness(member: Member, leader: Member, status: StatusResponse): string | undefined {
   const { id, brokenLinkIds, problems, term, lag, matchIndex } = member;
-  // A server that only waits for its turn to restart is as good as any.
+  // A restart that has to wait is no fault of the server.
   const hasProblem = problems.some((problem) => problem !== member.rollout?.problem);
   if (member.diverged || hasProblem) return `n${id} has a problem`;
   if (!member.healthy) return `n${id} is ${brokenLinkIds.length > 0 ? "unreachable" : "down"}`;
@@ -23,6 +30,7 @@ function unfitness(member: Member, leader: Member, status: StatusResponse): stri
   if (peer !== undefined) return `n${id} has no link with n${peer.id}`;
   if (member.storage?.diskLow) return `n${id} is out of disk space`;
   if (isUnready(member) || term === 0) return `n${id} is not ready yet`;
+  if (isAboutToRestart(member, leader)) return `n${id} is about to restart`;
   const needsSnapshot = matchIndex < (leader.storage?.compactedIndex ?? 0);
   return lag > LAG_MAX || needsSnapshot ? `n${id} is still catching up` : undefined;
 }

@@ -61,7 +61,10 @@ export const commands: Commands = {
       ),
     },
     async run(flags, print) {
-      const settings = (await import("@parley/config/managed")).collectSettings(flags.file);
+      const { collectSettings, fingerprintOf, SHARED_SETTINGS } = await import(
+        "@parley/config/managed"
+      );
+      const settings = collectSettings(flags.file);
       const from = askedToChange(flags);
       const request = { settings, force: flags.force };
       const { warnings, revision } = await change(from, "setSettings", request);
@@ -74,7 +77,9 @@ export const commands: Commands = {
       if (revision === undefined)
         return print({ warnings }, `${stored} \`parley status\` shows any that differs.`);
       if (!flags.json) printLines([stored]);
-      const { kind, lines } = await followSettings(from, revision, flags.wait ?? WAIT_MS);
+      const fingerprint = { name: SHARED_SETTINGS, value: fingerprintOf(settings) };
+      const wanted = { revision, fingerprint };
+      const { kind, lines } = await followSettings(from, wanted, flags.wait ?? WAIT_MS);
       if (kind !== "done") process.exitCode = ExitCode.failure;
       const done = `All ${lines.length > 0 ? "other " : ""}servers run with these settings.`;
       const notDone =

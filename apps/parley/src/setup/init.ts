@@ -8,6 +8,7 @@ import { printLines } from "@parley/command/framework";
 import { toleranceOf } from "@parley/command/operating";
 import { nameOfNode, parseConfig, type ServerNode } from "@parley/config";
 import {
+  checkSharedTiming,
   collectSettings,
   NO_SETTINGS,
   type Place,
@@ -87,11 +88,12 @@ async function prepare(folder: ServerFolder, flags: InitFlags): Promise<void> {
   const given = flags.settings === undefined ? NO_SETTINGS : collectSettings(flags.settings);
   const settings = flags.domain === undefined ? given : withDomain(given, flags.domain);
   const place = newPlace(flags, ownAddresses());
-  const { https } = parseConfig(
+  const config = parseConfig(
     flags.settings ?? "--domain",
     `${settings.yaml}\njoin: [${JSON.stringify(formatAddress(place))}]`,
   );
-  await checkPorts(place, https);
+  checkSharedTiming(settings, config);
+  await checkPorts(place, config.https);
   await makeSecrets(folder, place);
   folder.writeSettings(settings);
   folder.writeConfig({ id: 1, ...place, isWitness: false }, []);

@@ -2,15 +2,17 @@
 // stores the shared settings. While it leads, it gives the admitted servers their roles.
 
 import { randomBytes } from "node:crypto";
-import { denied, ensure, invalid, STATE_VERSION_0_4_0 } from "@parley/chat";
+import { denied, ensure, invalid, STATE_VERSION_0_4_0, STATE_VERSION_0_5_0 } from "@parley/chat";
 import { RecordKey } from "@parley/chat/cluster";
 import type { Operation } from "@parley/cluster";
 import type { ServerNode } from "@parley/config";
 import {
+  checkSharedTiming,
   formatJoinToken,
   NO_SETTINGS,
   parseJoinToken,
   pinOf,
+  refuseNewPeerSections,
   type ServerFolder,
   sectionsOf,
   witnessSettings,
@@ -57,8 +59,9 @@ import {
 } from "./joins.ts";
 import type { OwnSecrets } from "./own-secrets.ts";
 import { resealState } from "./resealing.ts";
-import { pauseWarning, settingsRevision } from "./rollout.ts";
+import { pauseWarning, type StoredSettings } from "./rollout.ts";
 import { RotationSteps, whyNoRotation, withRotation } from "./rotation.ts";
+import { SettingsRecord } from "./settings-record.ts";
 
 const {
   MEMBER_ROLE_LEARNER: LEARNER,
@@ -82,7 +85,7 @@ export class Management implements ManagementPort {
     | {
         host: ChatJobHost;
         joins: SealedRecord<Joins>;
-        settings: SealedRecord<SharedSettings | null>;
+        settings: SettingsRecord;
       }
     | undefined;
 
@@ -99,18 +102,14 @@ export class Management implements ManagementPort {
   }
 
   /** Undefined until the first leader has stored them. */
-  get sharedSettings(): SharedSettings | undefined {
-    return this.#attached?.settings.value ?? undefined;
+  get storedSettings(): StoredSettings | undefined {
+    const record = this.#attached?.settings;
+    return record?.value ? { revision: record.storedRevision, settings: record.value } : undefined;
   }
 
   readonly job = (host: ChatJobHost): LeaderJob => {
     const joins = new SealedRecord(host, RecordKey.joins, this.#secret, NO_JOINS);
-    const settings = new SealedRecord<SharedSettings | null>(
-      host,
-      RecordKey.settings,
-      this.#secret,
-      null,
-    );
+    const settings = new SettingsRecord(host, this.#secret);
     this.#attached = { host, joins, settings };
     return {
       kind: "leader",
@@ -217,7 +216,7 @@ export class Management implements ManagementPort {
     const isHeard = status.members.every((one) => one.id !== id || one.healthy);
     const settled =
       !isChanging && isHeard && (hasRole(newcomer, status) || waitsForVote(newcomer, status));
-    const settings = this.sharedSettings ?? this.#folder.settings;
+    const settings = this.storedSettings?.settings ?? this.#folder.settings;
     const withoutSecrets = {
       id,
       certificate,
@@ -273,7 +272,7 @@ export class Management implements ManagementPort {
     const wanted = { yaml, files: [...byPath.values()].filter(({ path }) => yaml.includes(path)) };
     const fits = Buffer.byteLength(JSON.stringify(wanted)) <= SETTINGS_BYTES_MAX;
     ensure(fits, "The settings and their files can have at most 64 KiB.");
-    const warnings = await this.#check(wanted);
+    const warnings = await this.#check(wanted, present);
     const lost = [...sectionsOf(present.yaml).difference(sectionsOf(yaml))].join(", ");
     ensure(
       force || lost === "",
@@ -284,14 +283,17 @@ export class Management implements ManagementPort {
     await settings.change(() => stamped);
     return {
       warnings: [...warnings, ...pauseWarning(host.members.status())],
-      revision: settingsRevision(host),
+      revision: settings.storedRevision,
     };
   }
 
   /** Does what a start would do with them. Returns the warnings. */
-  async #check(settings: SharedSettings): Promise<string[]> {
+  async #check(settings: SharedSettings, present: SharedSettings): Promise<string[]> {
     try {
       const config = this.#folder.tryOut(settings);
+      if (this.#serving.host.accessCache.stateVersion < STATE_VERSION_0_5_0)
+        refuseNewPeerSections(settings, present);
+      checkSharedTiming(settings, config);
       secretsOf(config, this.#self);
       if (config.https !== undefined) ownCertificate(config.https);
       return [...config.warnings, ...(await backupWarnings(config.backup, this.#self))];

@@ -1,6 +1,10 @@
-import type { Member } from "@parley/protocol";
+import { mkdtempDisposableSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fingerprintOf, ServerFolder, SHARED_SETTINGS } from "@parley/config/managed";
+import { Member, messageOf, StatusResponse } from "@parley/protocol";
 import { expect, test } from "vitest";
-import { fingerprintOf, SHARED_SETTINGS, settingsObstacle } from "./rollout.ts";
+import { SettingsRollout, settingsObstacle } from "./rollout.ts";
 
 const settings = { yaml: "push: {}", files: [] };
 const DONE = { rollout: { settings: { runningRevision: 9 } } };
@@ -24,4 +28,28 @@ test.for([
   );
   const status = { members, nodeId: 2, leaderId: 2, hasQuorum: true, joint: false };
   expect(settingsObstacle(status, { revision: 9, settings })?.reason).toBe(reason);
+});
+
+test.for([true, false])("the way back ends only once the server is ready: %s", (getsReady) => {
+  using scratch = mkdtempDisposableSync(join(tmpdir(), "parley-rollout-"));
+  const folder = new ServerFolder(scratch.path);
+  const rollout = new SettingsRollout({
+    folder,
+    isWitness: false,
+    logger: { debug() {}, info() {}, warn() {}, error() {} },
+    storedSettings: () => ({ revision: 9, settings }),
+  });
+  const statusWith = (ready: boolean) =>
+    messageOf(StatusResponse, { nodeId: 1, members: [messageOf(Member, { id: 1, ready })] });
+  rollout.pendingRestart(statusWith(true))?.apply();
+  rollout.onServing();
+  expect(rollout.pendingRestart(statusWith(getsReady))).toBeUndefined();
+  rollout.throwIfOverdue(70_000, 30_000);
+  try {
+    rollout.throwIfOverdue(70_000, 1_000);
+  } catch (error) {
+    rollout.goBack(error);
+  }
+  expect(folder.settings.yaml).toBe(getsReady ? settings.yaml : "");
+  expect(rollout.report.settings.failedRevision).toBe(getsReady ? 0 : 9);
 });

@@ -1,10 +1,12 @@
-// New shared settings take a restart. A server that can't start with them goes back to the previous
-// ones and says so, and then no second server tries them.
-import { hash } from "node:crypto";
-import { CACHED_RECORDS, RecordKey } from "@parley/chat/cluster";
-import type { Replica } from "@parley/chat/service";
+// New shared settings take a restart. A server that doesn't get ready with them goes back to the
+// previous ones and says so, and then no second server tries them.
 import type { Logger } from "@parley/cluster";
-import { type ServerFolder, witnessSettings } from "@parley/config/managed";
+import {
+  fingerprintOf,
+  type ServerFolder,
+  SHARED_SETTINGS,
+  witnessSettings,
+} from "@parley/config/managed";
 import { reasonOf } from "@parley/platform/errors";
 import type { Member, SettingsProgress, SharedSettings, StatusResponse } from "@parley/protocol";
 import type { PendingRestart, RestartSource } from "../rollout/rollout.ts";
@@ -18,20 +20,11 @@ import {
   votes,
 } from "../rollout/turns.ts";
 
-/** The name under which nodes compare the fingerprints of what they run with. */
-export const SHARED_SETTINGS = "shared settings";
+/** With new settings, a server has this long to get ready, and the time of a few elections. */
+const READY_MS_MAX = 60_000;
+const READY_ELECTIONS_MAX = 4;
 
-/** The YAML names each file by its content. */
-export function fingerprintOf({ yaml }: SharedSettings): string {
-  return hash("sha256", yaml).slice(0, 8);
-}
-
-/** The revision that stored the shared settings. */
-export function settingsRevision({ accessCache }: Pick<Replica, "accessCache">): number {
-  return CACHED_RECORDS.in(accessCache).get(RecordKey.settings)?.revision ?? 0;
-}
-
-interface Stored {
+export interface StoredSettings {
   readonly revision: number;
   readonly settings: SharedSettings;
 }
@@ -40,7 +33,7 @@ interface Parts {
   readonly folder: ServerFolder;
   readonly isWitness: boolean;
   readonly logger: Logger;
-  storedSettings(): SharedSettings | undefined;
+  storedSettings(): StoredSettings | undefined;
 }
 
 export class SettingsRollout implements RestartSource {
@@ -49,7 +42,7 @@ export class SettingsRollout implements RestartSource {
   };
   readonly #parts: Parts;
   #running: SharedSettings;
-  /** From when new settings are written until the server has started with them. */
+  /** From when new settings are written until the server is ready with them. */
   #isTrying = false;
   #failure = "";
 
@@ -60,6 +53,17 @@ export class SettingsRollout implements RestartSource {
 
   /** After each start that has succeeded. */
   onServing(): void {
+    if (!this.#isTrying) this.#keepSettings();
+  }
+
+  /** Fails the start of a server that takes too long to get ready with new settings. */
+  throwIfOverdue(servingMs: number, electionMs: number): void {
+    if (this.#isTrying && servingMs > READY_MS_MAX + READY_ELECTIONS_MAX * electionMs)
+      throw new Error(`the server was not ready after ${Math.round(servingMs / 1_000)} seconds`);
+  }
+
+  /** Ends the way back. */
+  #keepSettings(): void {
     const { folder } = this.#parts;
     this.#isTrying = false;
     this.#running = folder.settings;
@@ -80,10 +84,11 @@ export class SettingsRollout implements RestartSource {
     return true;
   }
 
-  pendingRestart(status: StatusResponse, replica: Replica): PendingRestart | undefined {
+  pendingRestart(status: StatusResponse): PendingRestart | undefined {
     // A node that is catching up may pass through older settings.
     if (!status.members.some(({ id, ready }) => id === status.nodeId && ready)) return undefined;
-    const stored = this.#parts.isWitness ? reportedToWitness(status) : this.#storedIn(replica);
+    if (this.#isTrying) this.#keepSettings();
+    const stored = this.#parts.isWitness ? reportedToWitness(status) : this.#parts.storedSettings();
     const progress = this.report.settings;
     if (stored === undefined || stored.revision < progress.storedRevision) return undefined;
     const { revision, settings } = stored;
@@ -104,15 +109,10 @@ export class SettingsRollout implements RestartSource {
       },
     };
   }
-
-  #storedIn(replica: Replica): Stored | undefined {
-    const settings = this.#parts.storedSettings();
-    return settings && { revision: settingsRevision(replica), settings };
-  }
 }
 
 /** A witness can't read the replicated settings, so the data nodes report its part of them. */
-function reportedToWitness(status: ClusterStatus): Stored | undefined {
+function reportedToWitness(status: ClusterStatus): StoredSettings | undefined {
   const [newest] = reachablePeers(status)
     .filter(hasData)
     .flatMap(({ rollout }) => rollout?.settings ?? [])
@@ -123,7 +123,7 @@ function reportedToWitness(status: ClusterStatus): Stored | undefined {
 
 export function settingsObstacle(
   status: ClusterStatus,
-  { revision, settings }: Stored,
+  { revision, settings }: StoredSettings,
 ): Obstacle | undefined {
   const failed = status.members.filter((one) => one.rollout?.settings?.failedRevision === revision);
   if (failed.length > 0)

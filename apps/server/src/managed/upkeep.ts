@@ -6,13 +6,13 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Replica } from "@parley/chat/service";
 import type { Logger } from "@parley/cluster";
 import type { ClusterConfig, ServerNode } from "@parley/config";
-import { ServerFolder } from "@parley/config/managed";
+import { fingerprintOf, ServerFolder, SHARED_SETTINGS } from "@parley/config/managed";
 import { attempt, reasonOf } from "@parley/platform/errors";
 import { AddressWatch } from "./address-watch.ts";
 import { Management } from "./management.ts";
 import { OwnSecrets } from "./own-secrets.ts";
 import { renewIfDue } from "./renewal.ts";
-import { fingerprintOf, SettingsRollout, SHARED_SETTINGS } from "./rollout.ts";
+import { SettingsRollout } from "./rollout.ts";
 
 const LOOK_MS = 500;
 const RENEWAL_LOOK_MS = 60 * 60 * 1_000;
@@ -37,7 +37,7 @@ export class Upkeep {
       folder: this.#folder,
       isWitness: self.isWitness,
       logger,
-      storedSettings: () => this.#management?.sharedSettings,
+      storedSettings: () => this.#management?.storedSettings,
     });
     this.addresses = new AddressWatch(this.#folder, self, logger);
   }
@@ -77,15 +77,17 @@ export class Upkeep {
     }
   }
 
-  /** From when the server serves, until it rejects on `signal`. */
-  async run(replica: Replica, signal: AbortSignal): Promise<never> {
+  /** From when the server serves, until it rejects: on `signal`, or if new settings fail. */
+  async run(replica: Replica, electionMs: number, signal: AbortSignal): Promise<never> {
     this.settings.onServing();
-    let renewedAtMs = performance.now();
+    const startedMs = performance.now();
+    let renewedAtMs = startedMs;
     // It looks often at first: a witness that has moved must first be known at its new address.
     let renewalPauseMs = LOOK_MS;
     for (;;) {
       await delay(LOOK_MS, undefined, { signal, ref: false });
       const nowMs = performance.now();
+      this.settings.throwIfOverdue(nowMs - startedMs, electionMs);
       if (nowMs - renewedAtMs > renewalPauseMs) {
         renewalPauseMs = Math.min(2 * renewalPauseMs, RENEWAL_LOOK_MS);
         renewedAtMs = nowMs;

@@ -23,7 +23,7 @@ export interface PendingRestart {
 /** Something that can call for a restart. It outlives the restarts within a process. */
 export interface RestartSource {
   readonly report: Pick<RolloutReport, "installedVersion" | "settings">;
-  pendingRestart(status: StatusResponse, replica: Replica): PendingRestart | undefined;
+  pendingRestart(status: StatusResponse): PendingRestart | undefined;
 }
 
 export class Rollout implements RolloutPort {
@@ -67,7 +67,7 @@ export class Rollout implements RolloutPort {
       await delay(LOOK_MS, undefined, { signal, ref: false });
       const status = replica.status();
       this.#gate.dropOutdatedRequest(status);
-      const all = this.#sources.flatMap((source) => source.pendingRestart(status, replica) ?? []);
+      const all = this.#sources.flatMap((source) => source.pendingRestart(status) ?? []);
       const possible = all.find(({ obstacle }) => obstacle === undefined);
       const turn = this.#turns.step(status, possible !== undefined, performance.now());
       const ofTurn = turn === "go" ? undefined : turn;

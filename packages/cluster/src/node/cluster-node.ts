@@ -6,7 +6,7 @@ import { type EpochRecord, ParleyError, type PeerHello, Verdict } from "@parley/
 import { type ConfState, EMPTY_CONF_STATE } from "@parley/raft";
 import { Bootstrap } from "../bootstrap/bootstrap.ts";
 import type { ClusterConfig } from "../config.ts";
-import { knownNodes } from "../config.ts";
+import { inheritedSettings, knownNodes } from "../config.ts";
 import {
   divergedText,
   outOfTheCluster,
@@ -111,9 +111,8 @@ export class ClusterNode<Result extends LogPosition> {
       const admission = admissionOf(record, genesis, serverUuid);
       if (admission !== undefined) this.#mesh.tellJoiner(serverUuid, admission);
     }
-    if (this.#config.takesSettings === true) {
-      this.#config = { ...this.#config, tuning: { ...this.#config.tuning, ...record.settings } };
-    }
+    const inherited = inheritedSettings(record.settings, this.#config.inheritedSections);
+    this.#config = { ...this.#config, tuning: { ...this.#config.tuning, ...inherited } };
 
     // The log must continue the state. If it begins too late, the state comes from a peer.
     const isAloneIn = ({ servers }: Membership) =>

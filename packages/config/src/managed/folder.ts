@@ -2,19 +2,33 @@
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { INHERITABLE_SECTIONS } from "@parley/cluster/config";
 import { replaceDurably } from "@parley/platform/files";
 import { UsageError } from "@parley/platform/usage-error";
 import type { SharedSettings } from "@parley/protocol";
 import { syncDirectoryOf } from "@parley/store/files";
 import { parseDocument, stringify } from "yaml";
-import { CA_FILE, CERTS_FOLDER, CONFIG_FILE, SETTINGS_FILE } from "../defaults.ts";
-import { type ClusterConfig, loadConfig, parseConfig, type ServerNode } from "../load.ts";
+import {
+  CA_FILE,
+  CERTS_FOLDER,
+  CONFIG_FILE,
+  REMOVED_SECTIONS_FILE,
+  SETTINGS_FILE,
+} from "../defaults.ts";
+import {
+  type ClusterConfig,
+  loadConfig,
+  parseConfig,
+  removedSectionsIn,
+  type ServerNode,
+} from "../load.ts";
 import { pinOf } from "./join-token.ts";
-import { STORED_FILE, settingsDocument } from "./settings.ts";
+import { STORED_FILE, sectionsOf, settingsDocument } from "./settings.ts";
 
 const FILES = {
   config: CONFIG_FILE,
   settings: SETTINGS_FILE,
+  removedSections: REMOVED_SECTIONS_FILE,
   addresses: "addresses.json",
   sealingSecret: "sealing.secret",
   authority: `${CERTS_FOLDER}/${CA_FILE}`,
@@ -171,13 +185,10 @@ export class ServerFolder {
 
   /** For a server that has run with other settings. */
   replaceSettings(settings: SharedSettings): void {
-    const hadClusterSettings = this.load().hasClusterSettings;
-    if (hadClusterSettings && !this.tryOut(settings).hasClusterSettings) {
-      // Without any such section, it would go back to the timing that it was told when it joined.
-      const document = parseDocument(this.read("config"));
-      document.set("timing", {});
-      this.write("config", document.toString());
-    }
+    const lost = sectionsOf(this.settings.yaml).difference(sectionsOf(settings.yaml));
+    const earlier = removedSectionsIn(this.path);
+    const removed = INHERITABLE_SECTIONS.filter((name) => lost.has(name) || earlier.includes(name));
+    if (removed.length > 0) this.write("removedSections", `${removed.join("\n")}\n`);
     this.writeSettings(settings);
   }
 

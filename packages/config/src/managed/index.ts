@@ -2,9 +2,12 @@
 export { type Place, ServerFolder } from "./folder.ts";
 export { formatJoinToken, type JoinToken, parseJoinToken, pinOf } from "./join-token.ts";
 export { KnownAddresses } from "./known-addresses.ts";
+export { checkSharedTiming, refuseNewPeerSections } from "./peer-settings.ts";
 export {
   collectSettings,
+  fingerprintOf,
   NO_SETTINGS,
+  SHARED_SETTINGS,
   sectionsOf,
   withDomain,
   withoutSections,

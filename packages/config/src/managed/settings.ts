@@ -15,6 +15,14 @@ const FILE_BYTES_MAX = 32 * 1024;
 /** Named after its content, so that new settings never overwrite what the running ones use. */
 export const STORED_FILE = /^secrets\/[\da-f]{16}$/;
 
+/** The name under which nodes compare the fingerprints of what they run with. */
+export const SHARED_SETTINGS = "shared settings";
+
+/** The YAML names each file by its content. */
+export function fingerprintOf({ yaml }: SharedSettings): string {
+  return hash("sha256", yaml).slice(0, 8);
+}
+
 function textAt(path: string): string {
   try {
     if (statSync(path).size > FILE_BYTES_MAX) throw new Error("it is larger than 32 KiB");

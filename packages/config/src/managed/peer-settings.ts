@@ -1,0 +1,29 @@
+// The limits on sharing the sections that say how servers talk to each other.
+import { DEFAULT_TUNING } from "@parley/chat/config";
+import { electionMsOf } from "@parley/cluster/config";
+import { UsageError } from "@parley/platform/usage-error";
+import type { SharedSettings } from "@parley/protocol";
+import type { ClusterConfig } from "../load.ts";
+import { PEER_SECTIONS } from "../schema.ts";
+import { sectionsOf } from "./settings.ts";
+
+const ELECTION_MS_MIN = electionMsOf(DEFAULT_TUNING);
+
+/** Servers that can't keep a leader could not store a correction either. */
+export function checkSharedTiming({ yaml }: SharedSettings, { tuning }: ClusterConfig): void {
+  const isShort = tuning.electionTicks < Math.round(ELECTION_MS_MIN / tuning.tickMs);
+  if (isShort && sectionsOf(yaml).has("timing"))
+    throw new UsageError(
+      `A shared timing.election_ms must be at least ${ELECTION_MS_MIN}. With less, the servers may never keep a leader.`,
+    );
+}
+
+/** For a cluster that may have servers of 0.4.0, or go back to them. They share no such section. */
+export function refuseNewPeerSections(wanted: SharedSettings, present: SharedSettings): void {
+  const added = sectionsOf(wanted.yaml).difference(sectionsOf(present.yaml));
+  const names = PEER_SECTIONS.filter((name) => added.has(name));
+  if (names.length > 0)
+    throw new UsageError(
+      `Sharing ${names.join(", ")} needs the state version of 0.5.0. Upgrade all servers first, and release the version if you hold it.`,
+    );
+}
