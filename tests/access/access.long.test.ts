@@ -64,6 +64,18 @@ test("P12: nor for a moment, with a search after every step", LONG, async () => 
   });
 });
 
+test(
+  "P12, P13: a rotation ends response URLs, keeps second factors, and lets nobody in",
+  LONG,
+  async () => {
+    const stories = storiesAbout("apps in use", ["rotate the secrets", "addSecondFactor", "login"]);
+    const done: string[] = [];
+    for (const story of fc.sample(stories, { seed: 1, numRuns: STORIES_PER_THEME / 2 }))
+      done.push(...(await expectNoBreach(story, 50)).done);
+    expect(done).toEqual(expect.arrayContaining(["resealFactors", "replaceLinkKeys"]));
+  },
+);
+
 test("a write that carries a secret has its own step, which tells who gets the secret", () => {
   const hasSecret = (name: keyof typeof OPERATIONS) =>
     [OPERATIONS[name].request, OPERATIONS[name].response]

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { Breach, Company, SCIM_SECRET, type Settings } from "./company.ts";
 import { JOB_STEP_MS } from "./deliveries.ts";
 import { searchEverything } from "./search.ts";
-import { STEPS, type StepName, THEMES, type Theme, WEIGHTS } from "./steps/index.ts";
+import { COMMON_STEPS, STEPS, type StepName, THEMES, type Theme, WEIGHTS } from "./steps/index.ts";
 import { signOn } from "./steps/outside.ts";
 import { makeInvite, say } from "./steps/rooms.ts";
 import { Skipped, Turn } from "./steps/turn.ts";
@@ -26,10 +26,7 @@ function oneOf(names: readonly StepName[]): fc.Arbitrary<StepName> {
 }
 
 /** A fifth of their steps come from `others`. */
-export function storiesAbout(
-  theme: Theme,
-  others = Object.keys(STEPS) as StepName[],
-): fc.Arbitrary<Story> {
+export function storiesAbout(theme: Theme, others = COMMON_STEPS): fc.Arbitrary<Story> {
   const stepName = fc.oneof({ arbitrary: oneOf(THEMES[theme]), weight: 4 }, oneOf(others));
   return fc.noBias(
     fc.record({

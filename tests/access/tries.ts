@@ -116,7 +116,7 @@ export function works({ world }: Company, { kind, accountId, value }: Secret): b
   return authentication.lookUp(value, TOKEN_KINDS[kind]) !== undefined;
 }
 
-function isResponseUrlValid(company: Company, { value }: Secret): Promise<boolean> {
+export function isResponseUrlValid(company: Company, { value }: Secret): Promise<boolean> {
   const { service, clock } = company.world;
   const redeemed = redeem(service.bots, "responses", value, {
     ...company.newCaller(),

@@ -41,6 +41,12 @@ function decrypt(id: number, secret: string, stored: string): string | undefined
   });
 }
 
+/** Whether only a secret from before a rotation opens the record. */
+export function needsEarlierSecret(id: number, secrets: SealingText, stored: string): boolean {
+  const [, ...earlier] = sealingSecretsIn(secrets);
+  return earlier.some((secret) => decrypt(id, secret, stored) !== undefined);
+}
+
 /** Encrypts a record with the newest secret, if it has an older one. */
 export async function resealRecord(
   host: ChatJobHost,
@@ -49,8 +55,9 @@ export async function resealRecord(
 ): Promise<void> {
   await changeRecord(host, id, (stored) => {
     const text = unseal(id, secrets, stored);
-    const isDone = decrypt(id, sealingSecretsIn(secrets)[0], stored) !== undefined;
-    return text === undefined || isDone ? stored : seal(id, secrets, text);
+    return text !== undefined && needsEarlierSecret(id, secrets, stored)
+      ? seal(id, secrets, text)
+      : stored;
   });
 }
 

@@ -248,6 +248,18 @@ test.each([
   expect((await world.failure(renewal)).reason).toBe("CERTIFICATE_REFUSED");
 });
 
+test.each(["management", "ownSecrets"])(
+  "no server is added during a rotation: %s",
+  async (port) => {
+    const world = await World.upgraded();
+    const service = serviceOf(world, { [port]: { isRotating: true } });
+    const request = AddServerRequest.encode({ id: 4, address: "n4:7400", learner: true }).finish();
+    const certificate = { kind: "trusted", role: "operator", name: "ops" };
+    const added = service.addServer(request, { ...contextOf(world), certificate } as never);
+    expect((await world.failure(added)).message).toContain("replacing its secrets");
+  },
+);
+
 test("P10: only an operator holds the state version, and may do so twice", async () => {
   const world = await World.upgraded();
   const owner = await world.register("ann");

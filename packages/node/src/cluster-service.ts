@@ -52,7 +52,12 @@ import {
 import { type BackupOrigin, type SnapshotSource, streamBackup } from "./backup.ts";
 import { checkSomeFiles } from "./files/check.ts";
 import { Move } from "./files/move.ts";
-import { type ManagementPort, ManagementService, type SecretsPorts } from "./management.ts";
+import {
+  type ManagementPort,
+  ManagementService,
+  rotationError,
+  type SecretsPorts,
+} from "./management.ts";
 import type { Operators } from "./operators.ts";
 import { describeOperator, type Operator } from "./operators.ts";
 import { holdVersion, releaseVersion } from "./state-version-hold.ts";
@@ -339,9 +344,11 @@ export class ClusterService extends ManagementService {
 
   /** Only an operator may change the cluster, and the log says who did. */
   async #change(operation: Operation, context: CallContext): Promise<void> {
-    const { operators, changes, clock, management } = this.#parts;
+    const { operators, changes, clock, management, ownSecrets } = this.#parts;
     const action = `${operation.$case} ${JSON.stringify(operation.value)}`;
     await operators.perform(action, context, async (operator) => {
+      if (operation.$case === "addServer" && (management?.isRotating || ownSecrets?.isRotating))
+        throw rotationError();
       // What it was waiting for has to reach the caller before the caller gives up.
       const deadlineMs = Math.min(
         context.deadlineMs - ANSWER_MS,

@@ -32,6 +32,7 @@ import {
 import type { Operator, Operators } from "./operators.ts";
 
 export interface ManagementPort {
+  readonly isRotating: boolean;
   createJoinToken(request: CreateJoinTokenRequest): Promise<CreateJoinTokenResponse>;
   revokeJoinTokens(request: RevokeJoinTokensRequest): Promise<RevokeJoinTokensResponse>;
   rotateSecrets(): Promise<void>;
@@ -56,7 +57,10 @@ interface OrdersPort {
 export interface SecretsPorts {
   /** Of every managed server, also of a witness. */
   readonly ownSecrets?:
-    | { install(request: InstallSecretsRequest): Promise<InstallSecretsResponse> }
+    | {
+        readonly isRotating: boolean;
+        install(request: InstallSecretsRequest): Promise<InstallSecretsResponse>;
+      }
     | undefined;
   /** Of every data node that uses ACME, also in a cluster from one file. */
   readonly orders?: OrdersPort | undefined;
@@ -181,6 +185,10 @@ export class ManagementService {
       return result;
     });
   }
+}
+
+export function rotationError(): ParleyError {
+  return denied(untranslated("The cluster is replacing its secrets. Try again afterwards."));
 }
 
 /** A join token leads to the authority's key, and the settings name the identity provider. */

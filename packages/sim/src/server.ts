@@ -67,6 +67,7 @@ export interface ServerWorld {
   readonly events: ServerEvents;
   /** For each new process. */
   jobs(): readonly JobFactory[];
+  sealingText?(): string;
   bucket?(): SharedBucket | undefined;
 }
 
@@ -252,6 +253,7 @@ export class Server {
         hasher: new SimulatedHasher(clock),
         sha256,
         push: pushPort(random),
+        sealingSecret: this.#world.sealingText,
         bucket: this.bucket?.portFor(clock),
         logger: nodeLogger(this.name, trace, coverage),
         onDiverged: (verdict) => {

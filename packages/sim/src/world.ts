@@ -374,6 +374,7 @@ export class World {
       options,
       random: random.branch(`server ${id}`),
       events: this.#watch.eventsOf(id),
+      sealingText: () => this.#jobs?.resealer.sealingText ?? "",
       bucket: () => this.#jobs?.bucket,
       jobs: () => [this.#jobs, this.#claimers].flatMap((part) => part?.on(`n${id}`) ?? []),
     });

@@ -9,6 +9,6 @@ export {
   NAME_PATTERN,
 } from "./certified-name.ts";
 export { day, hasIssued, isEarly, mostLasting, parseCertificates, untimely } from "./chain.ts";
-export { expectNode, handshake, inspectNode } from "./inspect.ts";
+export { expectNode, handshake, inspectNode, nodeMismatch } from "./inspect.ts";
 export { NodeTls } from "./node-tls.ts";
 export { CertificateError, ClockError, namesHost } from "./reading.ts";

@@ -9,7 +9,7 @@ import { certifiedNameOf, describeName } from "./certified-name.ts";
 import type { NodeTls } from "./node-tls.ts";
 
 /** Why a trusted certificate is not that of node `nodeId` (0 = any node). */
-function nodeMismatch(certificate: X509Certificate, cluster: string, nodeId: number) {
+export function nodeMismatch(certificate: X509Certificate, cluster: string, nodeId: number) {
   const name = certifiedNameOf(certificate);
   if (name?.role !== "node") {
     const whose = name === undefined ? "no Parley node" : describeName(name);

@@ -9,6 +9,7 @@ import { IMPORT_STEPS } from "./imports.ts";
 import { OUTSIDE_STEPS } from "./outside.ts";
 import { OWN_STEPS } from "./own.ts";
 import { ROOM_STEPS } from "./rooms.ts";
+import { ROTATION_STEPS } from "./rotation.ts";
 import type { Step } from "./turn.ts";
 
 /** These tell the model who has got which secret, or take several calls. */
@@ -30,8 +31,12 @@ const SAMPLED_STEPS = Object.fromEntries(
   SAMPLED_WRITES.map((name) => [name, anyWrite(name)]),
 ) as Record<OperationName, Step>;
 
-export type StepName = keyof typeof WRITTEN_STEPS | OperationName;
-export const STEPS: Record<StepName, Step> = { ...SAMPLED_STEPS, ...WRITTEN_STEPS };
+export type StepName = keyof typeof WRITTEN_STEPS | keyof typeof ROTATION_STEPS | OperationName;
+export const STEPS: Record<StepName, Step> = {
+  ...SAMPLED_STEPS,
+  ...WRITTEN_STEPS,
+  ...ROTATION_STEPS,
+};
 
 /** How often a step is drawn, if not twice. What destroys is rare, or little else would happen. */
 export const WEIGHTS: Partial<Record<StepName, number>> = {
@@ -77,6 +82,9 @@ export const WEIGHTS: Partial<Record<StepName, number>> = {
 
 const namesIn = (...groups: object[]) =>
   groups.flatMap((steps) => Object.keys(steps) as StepName[]);
+
+/** Stories with these are also played under earlier releases' rules, which have no rotation. */
+export const COMMON_STEPS = namesIn(SAMPLED_STEPS, WRITTEN_STEPS);
 
 /**
  * A breach takes several steps that build on each other, which hardly ever meet among 150 kinds. So

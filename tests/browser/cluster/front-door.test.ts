@@ -168,7 +168,8 @@ describe("a chat under one name", { timeout: 1_200_000 }, () => {
     const { net } = team;
     const said = await team.init();
     const shows = (at: number, text: RegExp) => expect.poll(() => team.status(at)).toMatch(text);
-    await shows(1, /no certificate yet.*has no address\. Add its DNS record/s);
+    // The resolver takes this DNS server's empty answer for a failure.
+    await shows(1, /no certificate yet.*can't look up .* Check its DNS record/s);
     await net.point(DOMAIN, [4]);
     await shows(1, /Check that the name leads only to this cluster's/);
     await team.point([1]);

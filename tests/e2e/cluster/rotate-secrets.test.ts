@@ -109,13 +109,14 @@ describe.runIf(process.platform === "linux")("new secrets", { timeout: 300_000 }
       );
     expect(await restore("after.backup", lost.path)).toContain("Nothing was restored");
     expect(await restore("before.backup", two.dir)).toContain("The chat is at");
+    expect(spare.log).toContain("Run `parley cluster rotate-secrets`");
     expect(spare.read("settings.yaml")).toContain("enabled: false");
   });
 
   test("DNS records may come first, and a rotation replaces and revokes the HTTPS keys", async (context) => {
     const why = await whyNoInternet();
     context.skip(why !== undefined, why);
-    const net = await SmallInternet.make([1, 2]);
+    const net = await SmallInternet.make([1, 2, 3]);
     const one = net.server(1);
     context.onTestFinished(async ({ task }) => {
       if (task.result?.state === "fail") console.error(one.log.slice(-5_000));
@@ -133,13 +134,20 @@ describe.runIf(process.platform === "linux")("new secrets", { timeout: 300_000 }
     });
     await net.server(2).setUp("join", await one.token());
     await until(() => one.log.match(/got a certificate/g)?.length === 3, "all certificates");
-    const serial = async () => {
-      const via = ["--resolve", `${DOMAIN}:443:${Machines.address(1)}`];
+    const serial = async (n = 1) => {
+      const via = ["--resolve", `${DOMAIN}:443:${Machines.address(n)}`];
       const { stdout } = await net.curl(...via, "-w", "%{certs}", `https://${DOMAIN}/livez`);
       return /^Serial Number:(.+)/m.exec(stdout)?.[1] ?? expect.fail("no trusted certificate");
     };
-    const before = await serial();
+    const first = await serial();
     expect((await one.ask("order-certificates")).output).toContain("No certificate");
+    const forced = await one.ask("order-certificates", "--force");
+    expect(forced.code, forced.output).toBe(0);
+    expect(forced.output.match(/has a new certificate/g)).toHaveLength(3);
+    const before = await serial();
+    expect(before).not.toBe(first);
+    const backup = join(net.dir, "before.backup");
+    await one.run("backup", backup, "--data", one.dir);
 
     const rotated = await net.server(2).ask("rotate-secrets");
     expect(rotated).toMatchObject({
@@ -147,7 +155,20 @@ describe.runIf(process.platform === "linux")("new secrets", { timeout: 300_000 }
       output: expect.stringContaining("ACME account are new"),
     });
     expect(await serial()).not.toBe(before);
-    await until(() => one.log.match(/revoked? the old/g)?.length === 4, "the revocations");
-    expect(one.log).not.toContain("can't revoke");
+    expect(one.log.match(/revoked the old/g)).toHaveLength(4);
+
+    // The backup has the revoked certificates, and the deactivated account.
+    await Promise.all([one.kill(), net.server(2).kill()]);
+    for (const name of [DOMAIN, `n1.${DOMAIN}`]) await net.point(name, [3]);
+    const restored = net.server(3);
+    await restored.setUp(
+      "init",
+      "--restore",
+      backup,
+      "--sealing-secret",
+      join(one.dir, "sealing.secret"),
+    );
+    await expect.poll(() => restored.log).toContain(`got a certificate for ${DOMAIN}`);
+    expect(await serial(3)).not.toBe(before);
   });
 });

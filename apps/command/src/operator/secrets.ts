@@ -53,6 +53,17 @@ async function awaitOrders(
   return [...problems, awaited].filter(Boolean).join("\n");
 }
 
+/** Resolves with what has gone wrong; empty if all that was replaced is revoked. */
+async function awaitRevocations(from: Asked, seconds: number): Promise<string> {
+  let problem = "";
+  const awaited = await waitFor(async () => {
+    const { revoking, revocationProblem } = await change(from, "getCertificateOrders", {});
+    problem = revocationProblem;
+    return revoking ? "The revocations go on." : undefined;
+  }, seconds);
+  return problem || (awaited ?? "");
+}
+
 /** What a data node's disk holds that the cluster can't replace. */
 function leftToReplace({ mail, signOn, files, backup, https }: ClusterConfig): string[] {
   return [
@@ -112,8 +123,18 @@ export const commands: Commands = {
       const config = folder.load();
       const from = await connect();
       const { members, httpsCertificates } = await change(from, "status", {});
+      const { recipientIds } = await change(from, "getRotation", {});
+      const gone = recipientIds.find((id) => !members.some((one) => one.id === id));
+      if (gone !== undefined)
+        throw new Error(
+          `Server ${gone} has the new secrets, and has left the cluster. Run this again.`,
+        );
       const names = config.https?.key_file ? [] : httpsCertificates.map(({ name }) => name);
-      const failure = names.length === 0 ? "" : await awaitOrders(from, names, flags.wait);
+      const failure =
+        names.length === 0
+          ? ""
+          : (await awaitOrders(from, names, flags.wait)) ||
+            (await awaitRevocations(from, flags.wait));
       const left = leftToReplace(config);
       const servers = members.map(({ id, address }) => `n${id} (${address})`);
       print(
@@ -121,7 +142,7 @@ export const commands: Commands = {
         `The authority, the servers' keys and the sealing secret are new on ${servers.join(", ")}.`,
         "Earlier operator certificates, join tokens and links to files no longer work.",
         ...(names.length > 0 && failure === ""
-          ? ["The HTTPS keys and the ACME account are new."]
+          ? ["The HTTPS keys and the ACME account are new, and the old ones are revoked."]
           : []),
         "",
         `Copy ${folder.pathOf("sealingSecret")} to a safe place, and take a backup. That file opens the older backups too.`,
@@ -130,7 +151,8 @@ export const commands: Commands = {
         "A lost disk also holds the chat itself, and these, which only you or your team can replace:",
         ...left.map((one) => `- ${one}`),
       );
-      if (failure !== "") throw new Error(`The HTTPS keys are not all replaced yet.\n${failure}`);
+      if (failure !== "")
+        throw new Error(`The HTTPS keys are not all replaced and revoked yet.\n${failure}`);
     },
   }),
 };

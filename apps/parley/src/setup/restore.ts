@@ -18,7 +18,7 @@ import type { ServerFolder } from "@parley/config/managed";
 import { attempt } from "@parley/platform/errors";
 import { UsageError } from "@parley/platform/usage-error";
 import type { SharedSettings } from "@parley/protocol";
-import { unseal } from "@parley/server/records";
+import { needsEarlierSecret, unseal } from "@parley/server/records";
 import type { InitFlags } from "./commands.ts";
 import { askStarted } from "./service.ts";
 
@@ -75,6 +75,11 @@ export async function restoreInto(
   }
   if (sealingSecret === undefined)
     warn("If the old cluster had a sealing secret, codes from authenticator apps fail without it.");
+  const record = flags.trial ? undefined : restoredSettings(self);
+  if (record && needsEarlierSecret(record.id, folder.read("sealingSecret"), record.stored))
+    warn(
+      "This backup brings back keys that were replaced since. Run `parley cluster rotate-secrets`.",
+    );
   printLines(epochLines(madeAtMs, outstandingOf([self]), choices));
   return true;
 }

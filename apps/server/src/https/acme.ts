@@ -22,12 +22,24 @@ export class AuthorityError extends Error {
   }
 }
 
+/** The authority will never accept this account or certificate again. */
+export class RevokedError extends AuthorityError {}
+
+/** RFC 8555 has no error type of its own for a deactivated account (7.3.6). */
+function meansRevoked({ type, detail }: { type?: unknown; detail?: unknown }): boolean {
+  const kind = String(type).replace("urn:ietf:params:acme:error:", "");
+  if (kind === "unauthorized") return /account.*deactivated/i.test(String(detail));
+  return kind === "alreadyRevoked" || kind === "accountDoesNotExist";
+}
+
 // The library would wait out a rate limit in memory. The job stores it for the next leader.
 acme.axios.interceptors.request.clear();
 acme.axios.interceptors.response.clear();
 Object.assign(acme.axios.defaults, { timeout: REQUEST_MS_MAX, proxy: false });
 acme.axios.interceptors.response.use((response) => {
   const { status, headers, data } = response;
+  if (status >= 400 && meansRevoked(Object(data)))
+    throw new RevokedError(`${String(data.detail ?? data.type).replace(/\.$/, "")}.`);
   if (status !== 429 && status < 500) return response;
   const pauseMs = retryAfterMsOf({
     headers: { "retry-after": headers["retry-after"], date: headers.date },
@@ -74,7 +86,7 @@ export async function order(
   } catch (cause) {
     await published;
     if (cause instanceof AuthorityError) throw cause;
-    const advice = !isRefusal(cause)
+    const advice = Object(cause).isAxiosError
       ? `Check that the leader can reach ${directoryUrl}.`
       : published
         ? "Check that the name leads only to this cluster's running data nodes, and that their port 80 is open."
@@ -83,9 +95,18 @@ export async function order(
   }
 }
 
-/** The authority has answered, and has not asked to try later. */
-export function isRefusal(cause: unknown): boolean {
-  return !(cause instanceof AuthorityError) && !Object(cause).isAxiosError;
+/** Rejects if the authority does not say. */
+export async function isAccountValid(directoryUrl: string, accountKey: string): Promise<boolean> {
+  const { api } = new acme.Client({ directoryUrl, accountKey }) as unknown as WithApi;
+  try {
+    await api.apiResourceRequest("newAccount", { onlyReturnExisting: true }, [200], {
+      includeJwsKid: false,
+    });
+    return true;
+  } catch (cause) {
+    if (cause instanceof RevokedError) return false;
+    throw cause;
+  }
 }
 
 /** The library revokes only by an account's key. This is its untyped call beneath. */
@@ -103,6 +124,7 @@ interface WithApi {
 /**
  * Revokes a certificate by its own key, which proves the compromise (RFC 8555, 7.6). An account is
  * deactivated, since for weeks it could get further certificates without a challenge.
+ * Rejects with a RevokedError if that was done before.
  */
 export async function revoke({ directory: directoryUrl, key, cert }: ExposedKey): Promise<void> {
   const client = new acme.Client({ directoryUrl, accountKey: key, ...POLLING });

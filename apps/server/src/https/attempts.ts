@@ -10,7 +10,7 @@ const FIRST_PAUSES = [1 / 90, 1 / 15, 1, 2, 4, 8, 16];
 /** Six hours. */
 const LONGEST_PAUSE = 24;
 /** A check from inside can be wrong. So an order follows anyway, after a minute or after 15. */
-const WAITS = { "none reachable": 1 / 15, "some wrong": 1 };
+const WAITS = { "none reachable": 1 / 15, "some wrong": 1, "lookup failed": 1 };
 
 /** It is replicated, so that it outlasts leaders and restarts. */
 export interface Attempt {
@@ -24,6 +24,8 @@ export interface Attempt {
   readonly limitedUntilMs?: number;
   /** The name did not lead to this cluster. Once it does, the pause is over. */
   readonly waitsForName?: boolean;
+  /** An order is certain to fail, so none follows at `nextAtMs`. */
+  readonly isBlocked?: boolean;
   /** An operator has asked for an order, and its result is not known yet. */
   readonly isRequested?: boolean;
 }
@@ -55,14 +57,21 @@ export function afterCheck(
   { nowMs, retryMs }: Timing,
 ): Attempt | "order" {
   if (obstacle === undefined) return "order";
-  const { failures, nextAtMs } = attempt;
-  const waiting = { problem: obstacle.problem, failures, waitsForName: true };
-  if (obstacle.kind === "certain") return { ...waiting, nextAtMs: 0 };
+  const { failures, limitedUntilMs = 0 } = attempt;
+  // No result of a check moves the end of a wait or a pause that has begun.
+  const nextAtMs = attempt.waitsForName || failures > 0 ? attempt.nextAtMs : 0;
+  const waiting = {
+    problem: obstacle.problem,
+    failures,
+    nextAtMs,
+    limitedUntilMs,
+    waitsForName: true,
+  };
+  if (obstacle.kind === "certain") return { ...waiting, isBlocked: true };
   if (attempt.isRequested) return "order";
-  if (!attempt.waitsForName || nextAtMs === 0)
-    return { ...waiting, nextAtMs: nowMs + retryMs * WAITS[obstacle.kind] };
+  if (nextAtMs === 0) return { ...waiting, nextAtMs: nowMs + retryMs * WAITS[obstacle.kind] };
   if (!isAhead(nextAtMs, nowMs)) return "order";
-  return failures === 0 ? { ...waiting, nextAtMs } : attempt;
+  return failures === 0 || attempt.isBlocked ? waiting : attempt;
 }
 
 export function afterFailure(
@@ -82,15 +91,15 @@ export function afterFailure(
 }
 
 /** The new member may be the machine that the authority did not reach. */
-export function afterJoin(attempt: Attempt): Attempt {
-  if (attempt.problem === "") return attempt;
-  return { ...attempt, nextAtMs: attempt.limitedUntilMs ?? 0, waitsForName: false };
+export function afterJoin(attempt: Attempt, { nowMs }: Timing): Attempt {
+  if (attempt.failures === 0) return attempt;
+  return { ...attempt, nextAtMs: Math.max(nowMs, attempt.limitedUntilMs ?? 0) };
 }
 
 /** What is wrong, and when the next order is. Empty if nothing is wrong. */
-export function describeAttempt({ problem, nextAtMs, waitsForName }: Attempt): string {
+export function describeAttempt({ problem, nextAtMs, waitsForName, isBlocked }: Attempt): string {
   if (problem === "") return "";
-  if (nextAtMs === 0) return `${problem} The next order follows once that is corrected.`;
+  if (isBlocked) return `${problem} The next order follows once that is corrected.`;
   const time = `${new Date(nextAtMs).toISOString().slice(0, 19).replace("T", " ")} UTC`;
   const when = waitsForName ? `once that is corrected, or at ${time}` : `at ${time}`;
   return `${problem} The next order follows ${when}. To try now, run \`parley cluster order-certificates\`.`;

@@ -18,8 +18,14 @@ import type { Route } from "../http/route.ts";
 import { SealedRecord } from "../records.ts";
 import { describeAttempt, NO_ATTEMPT } from "./attempts.ts";
 import { type Loaded, loaded, ownCertificate, type Pair } from "./certificates.ts";
-import { type Issued, NOTHING_ISSUED, withRequests } from "./issued.ts";
-import { askAddresses, findObstacle } from "./name-check.ts";
+import {
+  type Issued,
+  keysToRevoke,
+  NOTHING_ISSUED,
+  revocationProblem,
+  withRequests,
+} from "./issued.ts";
+import { checkName, networkAt } from "./name-check.ts";
 import { needsOrder, Orders, type OrdersParts } from "./orders.ts";
 
 const RELOAD_MS = 1_000;
@@ -68,9 +74,13 @@ export class FrontDoor {
     this.#host = host;
     this.#records = { issued, challenges };
     const names = (running: boolean) => this.#names(running);
-    const check = async (name: string) => {
-      const answers = await askAddresses(name, this.#config.redirect_port);
-      return findObstacle(name, answers, host.members.status().clusterId);
+    const clusterId = () => host.members.status().clusterId;
+    const check = (name: string) => {
+      const leader = {
+        name: nameOfNode(this.#config, host.members.status().nodeId),
+        clusterId: clusterId(),
+      };
+      return checkName(name, leader, networkAt(this.#config.redirect_port));
     };
     return {
       kind: "leader",
@@ -79,7 +89,7 @@ export class FrontDoor {
       results: ["issued", "failed"],
       hasWork: () => this.usesAcme && host.accessCache.stateVersion >= STATE_VERSION_0_4_0,
       begin: (turn) =>
-        new Orders({ acme: this.#config.acme, issued, challenges, names, check }, turn),
+        new Orders({ acme: this.#config.acme, issued, challenges, names, clusterId, check }, turn),
     };
   };
 
@@ -108,7 +118,16 @@ export class FrontDoor {
     },
   ];
 
+  /** For the status. A failed revocation is shown with the chat's own name. */
   certificates(): HttpsCertificate[] {
+    const issued = this.usesAcme ? this.#records?.issued.value : undefined;
+    const unrevoked = revocationProblem(issued ?? NOTHING_ISSUED);
+    return this.#served().map((one, at) =>
+      at === 0 ? { ...one, problem: `${one.problem} ${unrevoked}`.trim() } : one,
+    );
+  }
+
+  #served(): HttpsCertificate[] {
     return this.#names(false).map((name) => {
       const expiresAtMs = this.#certificateFor(name)?.certificate.validToDate.getTime() ?? 0;
       const ofOwn =
@@ -134,16 +153,22 @@ export class FrontDoor {
   }
 
   async getCertificateOrders(): Promise<GetCertificateOrdersResponse> {
-    const { attempts = {} } = (await this.#records?.issued.change((same) => same)) ?? {};
+    const issued = (await this.#records?.issued.change((same) => same)) ?? NOTHING_ISSUED;
+    const { attempts } = issued;
     const ordering = this.#names(false).filter(
       (name) => attempts[name]?.isRequested ?? attempts[name] === undefined,
     );
-    return { certificates: this.certificates(), ordering };
+    return {
+      certificates: this.#served(),
+      ordering,
+      revoking: keysToRevoke(issued).some(({ problem }) => problem === undefined),
+      revocationProblem: revocationProblem(issued),
+    };
   }
 
   /** Only the chat's own name counts. Without a node's, a page just takes longer to move. */
   readonly probe = async (): Promise<Contact | undefined> => {
-    const [main] = this.certificates();
+    const [main] = this.#served();
     if (main === undefined || (main.problem === "" && main.expiresAtMs === 0)) return undefined;
     const hasExpired = main.expiresAtMs < Date.now();
     return {

@@ -20,8 +20,8 @@ import { askNode } from "../../../command/src/connect/cluster-client.ts";
 import { PEER_PREFACE } from "../grpc/gate.ts";
 import { describeAttempt, NO_ATTEMPT } from "./attempts.ts";
 import { isDue, loaded } from "./certificates.ts";
-import { type Issued, NOTHING_ISSUED, withRequests } from "./issued.ts";
-import { type Answer, findObstacle } from "./name-check.ts";
+import { type Issued, NOTHING_ISSUED, revocationProblem, withRequests } from "./issued.ts";
+import { type Answer, checkName } from "./name-check.ts";
 import { Orders } from "./orders.ts";
 
 const DOMAIN = "chat.example.org";
@@ -103,13 +103,20 @@ test("a certificate is due with a third of its time left", async () => {
 });
 
 const OURS: Answer = { kind: "server", clusterId: "ours", nodeId: 1, address: "192.0.2.1" };
-const FOREIGN: Answer = { ...OURS, clusterId: "restored" };
+const FOREIGN: Answer = { ...OURS, clusterId: "restored", address: "192.0.2.4" };
 const CLOSED: Answer = { kind: "unreachable", code: "ECONNREFUSED", address: "192.0.2.2" };
 const OTHER_PROGRAM: Answer = { kind: "unknown", status: 404, address: "192.0.2.3" };
 
 /** At an authority that fails each order. Each step is another leader's. */
 async function failingOrders(answers: Answer[]) {
-  const world = { answers, names: [DOMAIN], status: 503, headers: {} };
+  const world = {
+    answers,
+    names: [DOMAIN],
+    status: 503,
+    headers: {},
+    lookupError: "",
+    own: [] as string[],
+  };
   let nowMs = Date.UTC(2030, 0, 1);
   let asked = 0;
   const authority = createServer((_, response) => {
@@ -122,9 +129,24 @@ async function failingOrders(answers: Answer[]) {
     value: NOTHING_ISSUED,
     change: async (change: (before: Issued) => Issued) => (issued.value = change(issued.value)),
   };
-  const check = async (name: string) =>
-    findObstacle(name, name === DOMAIN ? world.answers : [], "ours");
-  const parts = { acme: { directory, retry: 900 }, issued, names: () => world.names, check };
+  const network = {
+    async lookUp(name: string) {
+      if (name === "leader") return world.own;
+      if (name === DOMAIN && world.answers.length > 0 && world.lookupError === "")
+        return world.answers.map(({ address }) => address);
+      throw Object.assign(new Error("no answer"), { code: world.lookupError || "ENOTFOUND" });
+    },
+    ask: async (_: string, address: string) =>
+      world.answers.find((one) => one.address === address) as Answer,
+  };
+  const check = (name: string) => checkName(name, { name: "leader", clusterId: "ours" }, network);
+  const parts = {
+    acme: { directory, retry: 900 },
+    issued,
+    names: () => world.names,
+    clusterId: () => "ours",
+    check,
+  };
   const turn = { host: { clock: { wallMs: () => nowMs } }, warn() {}, count() {} };
   const secondsToOrder = async (secondsMax = 30_000) => {
     const before = asked;
@@ -189,3 +211,107 @@ test("the network is blamed only if the authority has not answered", async () =>
   await secondsToOrder(20);
   expect(problem()).toContain("Check that the leader can reach");
 });
+
+test("a join starts no new wait for the name, and ends a pause", async () => {
+  const { world, secondsToOrder } = await failingOrders([OURS, CLOSED]);
+  await secondsToOrder(600);
+  world.names = [DOMAIN, "n2"];
+  for (const seconds of [300, 10, 60]) expect(await secondsToOrder()).toBe(seconds);
+  world.names = [DOMAIN, "n2", "n3"];
+  expect(await secondsToOrder()).toBe(0);
+});
+
+test.each(["EAI_AGAIN", "ENOTFOUND"])("%s moves the end of no wait or pause", async (code) => {
+  const { world, secondsToOrder, problem } = await failingOrders([OURS, CLOSED]);
+  for (const pauses of [[500, 10, 60], [500], [1_400]]) {
+    await secondsToOrder(300);
+    world.lookupError = code;
+    await secondsToOrder(100);
+    expect(problem().includes("has no address")).toBe(code === "ENOTFOUND");
+    world.lookupError = "";
+    for (const seconds of pauses) expect(await secondsToOrder()).toBe(seconds);
+  }
+});
+
+test.each([
+  [[CLOSED], [CLOSED], 0],
+  [[OURS, CLOSED], [CLOSED], 0],
+  [[OURS, CLOSED], [OURS, CLOSED], 900],
+  [[FOREIGN], [FOREIGN], "none"],
+])("the leader need not reach its own address (%#)", async (answers, own, seconds) => {
+  const { world, secondsToOrder } = await failingOrders(answers);
+  world.own = own.map(({ address }) => address);
+  expect(await secondsToOrder(1_000)).toBe(seconds);
+});
+
+const DEACTIVATED = { type: "unauthorized", detail: "This account is deactivated" };
+
+/** One leader with two valid certificates, at an authority that refuses each signed request. */
+async function refusedWith(refusal: { type: string; detail: string }) {
+  const world = { refusal, nowMs: Date.now(), clusterId: "ours" };
+  const authority = createServer(({ method }, response) => {
+    const urls = { newNonce: directory, newAccount: directory, revokeCert: directory };
+    const error = { ...world.refusal, type: `urn:ietf:params:acme:error:${world.refusal.type}` };
+    response.writeHead(method === "POST" ? 403 : 200, { "replay-nonce": "nonce" });
+    response.end(JSON.stringify(method === "POST" ? error : urls));
+  });
+  onTestFinished(() => void authority.close());
+  const directory: string = `http://127.0.0.1:${await listenOn(authority, { host: "127.0.0.1", port: 0 })}`;
+  const { certificate: cert, key } = await (await TestAuthority.make()).sign("node", "1", {
+    validity: { days: 90 },
+  });
+  const pair = { cert, key, directory };
+  const pairs = { [DOMAIN]: pair, n1: pair };
+  const issued = {
+    value: { directory, accountKey: key, clusterId: "ours", pairs, attempts: {} } as Issued,
+    change: async (change: (before: Issued) => Issued) => (issued.value = change(issued.value)),
+  };
+  const parts = {
+    acme: { directory, retry: 900 },
+    issued,
+    names: () => Object.keys(issued.value.pairs),
+    clusterId: () => world.clusterId,
+    check: async () => undefined,
+  };
+  const host = { clock: { wallMs: () => world.nowMs }, logger: { info() {} } };
+  const orders = new Orders(parts as never, { host, warn() {}, count() {} } as never);
+  return { world, issued, pair, orders };
+}
+
+test.each(["an order", "a restore"])(
+  "after %s, a deactivated account is replaced, and all names are ordered",
+  async (event) => {
+    const { world, issued, pair, orders } = await refusedWith(DEACTIVATED);
+    await orders.step();
+    expect(issued.value.accountKey).toBe(pair.key);
+    if (event === "a restore") world.clusterId = "restored";
+    else issued.value = withRequests(issued.value, [DOMAIN]);
+    for (let steps = 0; steps < 5; steps += 1) await orders.step();
+    expect(["", pair.key]).not.toContain(issued.value.accountKey);
+    // This authority refuses new accounts too, which must lead to a pause.
+    expect(issued.value.attempts).toMatchObject({ [DOMAIN]: { failures: 1 }, n1: { failures: 1 } });
+  },
+);
+
+test.each(["revoked", "expired", "deactivated"])(
+  "a key is kept, with its problem, until it is %s",
+  async (end) => {
+    const { world, issued, pair, orders } = await refusedWith({
+      type: "unauthorized",
+      detail: "Not now",
+    });
+    const account = { directory: pair.directory, key: pair.key };
+    issued.value = {
+      ...issued.value,
+      pairs: {},
+      exposed: [end === "deactivated" ? account : pair],
+    };
+    await orders.step();
+    expect(revocationProblem(issued.value)).toMatch(/can't revoke the old .*Not now/);
+    if (end === "revoked") world.refusal = { type: "alreadyRevoked", detail: "" };
+    if (end === "deactivated") world.refusal = DEACTIVATED;
+    world.nowMs += (end === "expired" ? 91 : 1) * DAY_MS;
+    await orders.step();
+    expect(issued.value.exposed).toEqual([]);
+  },
+);

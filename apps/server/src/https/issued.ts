@@ -10,12 +10,16 @@ export interface ExposedKey {
   readonly directory: string;
   readonly key: string;
   readonly cert?: string;
+  /** Why its revocation has failed. */
+  readonly problem?: string;
 }
 
 export interface Issued {
   readonly directory: string;
   /** Empty until the leader has made one. */
   readonly accountKey: string;
+  /** The cluster that has made or checked the account. A restored one has another id. */
+  readonly clusterId?: string;
   /** One whose directory is another, or is empty, is due. It serves until it is replaced. */
   readonly pairs: Readonly<Record<string, Pair & { readonly directory: string }>>;
   readonly attempts: Readonly<Record<string, Attempt>>;
@@ -39,6 +43,11 @@ export function withRequests(issued: Issued, names: readonly string[]): Issued {
   return { ...issued, pairs, attempts };
 }
 
+/** The account and every certificate are to be replaced. */
+export function withoutAccount(issued: Issued): Issued {
+  return { ...withRequests(issued, Object.keys(issued.pairs)), accountKey: "" };
+}
+
 /** The account and every certificate are to be replaced, and then revoked. */
 export function withAllKeysExposed(issued: Issued): Issued {
   const { directory, accountKey, pairs, exposed = [] } = issued;
@@ -51,8 +60,20 @@ export function withAllKeysExposed(issued: Issued): Issued {
     ({ key }) => key !== "" && !exposed.some((one) => one.key === key),
   );
   return {
-    ...withRequests(issued, Object.keys(pairs)),
-    accountKey: "",
+    ...withoutAccount(issued),
     exposed: [...exposed, ...added].slice(-EXPOSED_MAX),
   };
+}
+
+export function keysToRevoke({ exposed = [], pairs }: Issued): ExposedKey[] {
+  const inUse = Object.values(pairs).map(({ key }) => key);
+  return exposed.filter(({ key }) => !inUse.includes(key));
+}
+
+/** Empty if no revocation has failed. */
+export function revocationProblem(issued: Issued): string {
+  const [first, ...others] = keysToRevoke(issued).flatMap(({ problem }) => problem ?? []);
+  if (first === undefined) return "";
+  const more = others.length === 0 ? "" : ` ${others.length} more can't be revoked either.`;
+  return `The leader ${first}.${more} It keeps trying. Until then, a lost disk's holder could pose as the chat.`;
 }

@@ -16,7 +16,7 @@ import {
   type Timing,
 } from "./attempts.ts";
 import { isDue, type Pair } from "./certificates.ts";
-import type { Issued } from "./issued.ts";
+import { type ExposedKey, type Issued, keysToRevoke, withoutAccount } from "./issued.ts";
 import type { Obstacle } from "./name-check.ts";
 
 /** For the followers to apply the challenge. */
@@ -29,6 +29,7 @@ export interface OrdersParts {
   readonly challenges: SealedRecord<Readonly<Record<string, string>>>;
   /** The chat's own first, and of the nodes only those that are `running`. */
   names(running: boolean): string[];
+  clusterId(): string;
   check(name: string): Promise<Obstacle | undefined>;
 }
 
@@ -45,7 +46,7 @@ export function needsOrder(
 export class Orders implements Steps {
   readonly #parts: OrdersParts;
   readonly #turn: Turn;
-  /** When each name was last checked, and each exposed key's revocation was last tried. */
+  /** When each name was last checked, and each task of `#takeTry` was last tried. */
   readonly #triedAtMs = new Map<string, number>();
 
   constructor(parts: OrdersParts, turn: Turn) {
@@ -55,6 +56,7 @@ export class Orders implements Steps {
 
   async step(): Promise<void> {
     const { issued, names, acme } = this.#parts;
+    await this.#checkRestoredAccount();
     await this.#ensureAccountKey();
     await this.#noteJoins();
     await this.#revokeOneKey();
@@ -84,15 +86,48 @@ export class Orders implements Steps {
     return this.#parts.issued.value.attempts[name] ?? NO_ATTEMPT;
   }
 
+  /** True at most once in `acme.retry` for each task. */
+  #takeTry(task: string): boolean {
+    const { nowMs, retryMs } = this.#timing;
+    if (Math.abs(nowMs - (this.#triedAtMs.get(task) ?? 0)) < retryMs) return false;
+    this.#triedAtMs.set(task, nowMs);
+    return true;
+  }
+
+  /** A rotation since the backup has revoked the certificates, which their dates don't show. */
+  async #checkRestoredAccount(): Promise<void> {
+    const { issued, acme } = this.#parts;
+    const { directory, accountKey } = issued.value;
+    const clusterId = this.#parts.clusterId();
+    if (accountKey === "" || directory !== acme.directory) return;
+    if (issued.value.clusterId === clusterId || !this.#takeTry("check the account")) return;
+    const { isAccountValid } = await import("./acme.ts");
+    try {
+      if (await isAccountValid(directory, accountKey))
+        await issued.change((before) => ({ ...before, clusterId }));
+      else await this.#dropAccount(accountKey);
+    } catch (cause) {
+      this.#turn.warn(`can't check the ACME account: ${reasonOf(cause)}`);
+    }
+  }
+
+  async #dropAccount(key: string): Promise<void> {
+    this.#turn.warn("the ACME account is no longer valid, so it and all certificates are replaced");
+    await this.#parts.issued.change((before) =>
+      before.accountKey === key ? withoutAccount(before) : before,
+    );
+  }
+
   async #ensureAccountKey(): Promise<void> {
     const { issued, acme } = this.#parts;
     const { directory } = acme;
     if (issued.value.directory === directory && issued.value.accountKey !== "") return;
     const accountKey = await (await import("./acme.ts")).newKey();
+    const clusterId = this.#parts.clusterId();
     await issued.change((before) => {
       const all = Object.entries(before.attempts);
       const kept = all.filter(([, one]) => one.isRequested || before.directory === directory);
-      return { ...before, directory, accountKey, attempts: Object.fromEntries(kept) };
+      return { ...before, directory, accountKey, clusterId, attempts: Object.fromEntries(kept) };
     });
   }
 
@@ -103,35 +138,43 @@ export class Orders implements Steps {
     if (running.every(wasSeen)) return;
     const seen = names(false).filter((name) => running.includes(name) || wasSeen(name));
     await issued.change((before) => {
-      const attempts = Object.entries(before.attempts).map(([name, one]) => [name, afterJoin(one)]);
+      const attempts = Object.entries(before.attempts).map(([name, one]) => [
+        name,
+        afterJoin(one, this.#timing),
+      ]);
       return { ...before, seen, attempts: Object.fromEntries(attempts) };
     });
   }
 
   async #revokeOneKey(): Promise<void> {
     const { issued } = this.#parts;
-    const { nowMs, retryMs } = this.#timing;
-    const inUse = Object.values(issued.value.pairs).map(({ key }) => key);
-    const exposed = issued.value.exposed?.find(
-      ({ key }) => !inUse.includes(key) && nowMs - (this.#triedAtMs.get(key) ?? 0) >= retryMs,
-    );
+    const exposed = keysToRevoke(issued.value).find(({ key }) => this.#takeTry(key));
     if (exposed === undefined) return;
-    this.#triedAtMs.set(exposed.key, nowMs);
-    const { revoke, isRefusal } = await import("./acme.ts");
-    const what = exposed.cert
-      ? `the old certificate for ${new X509Certificate(exposed.cert).subjectAltName}`
-      : "the old ACME account";
-    try {
-      await revoke(exposed);
-      this.#turn.host.logger.info({ event: "https" }, `revoked ${what}`);
-    } catch (cause) {
-      this.#turn.warn(`can't revoke ${what}: ${reasonOf(cause)}`);
-      if (!isRefusal(cause)) return;
-    }
+    const problem = await this.#revoke(exposed);
+    if (problem !== undefined) this.#turn.warn(problem);
+    const kept = problem === undefined ? [] : [{ ...exposed, problem }];
     await issued.change((before) => ({
       ...before,
-      exposed: before.exposed?.filter(({ key }) => key !== exposed.key) ?? [],
+      exposed: before.exposed?.flatMap((one) => (one.key === exposed.key ? kept : one)) ?? [],
     }));
+  }
+
+  /** Resolves with why the key may still be of use to somebody; undefined if it is not. */
+  async #revoke(exposed: ExposedKey): Promise<string | undefined> {
+    const certificate = exposed.cert === undefined ? undefined : new X509Certificate(exposed.cert);
+    if (certificate && certificate.validToDate.getTime() < this.#timing.nowMs) return undefined;
+    const what = certificate
+      ? `the old certificate for ${certificate.subjectAltName}`
+      : "the old ACME account";
+    const { revoke, RevokedError } = await import("./acme.ts");
+    try {
+      await revoke(exposed);
+    } catch (cause) {
+      if (!(cause instanceof RevokedError))
+        return `can't revoke ${what} at ${exposed.directory} (${reasonOf(cause).replace(/\.$/, "")})`;
+    }
+    this.#turn.host.logger.info({ event: "https" }, `revoked ${what}`);
+    return undefined;
   }
 
   async #order(name: string, obstacle: Obstacle | undefined): Promise<void> {
@@ -139,7 +182,7 @@ export class Orders implements Steps {
     const { accountKey } = issued.value;
     // A rotation has dropped it during this step.
     if (accountKey === "") return;
-    const { order, AuthorityError } = await import("./acme.ts");
+    const { order, AuthorityError, RevokedError } = await import("./acme.ts");
     try {
       const pair = await order({ ...acme, accountKey, name }, async (token, answer) => {
         await challenges.change(() => ({ [token]: answer }));
@@ -153,6 +196,8 @@ export class Orders implements Steps {
     } catch (cause) {
       if (!(cause instanceof AuthorityError)) throw cause;
       this.#turn.count("failed");
+      if (cause instanceof RevokedError && this.#takeTry("replace the account"))
+        return await this.#dropAccount(accountKey);
       const refusal = { problem: `${name}: ${cause.message}`, retryAfterMs: cause.retryAfterMs };
       await this.#store(name, afterFailure(this.#attemptOf(name), refusal, obstacle, this.#timing));
     }

@@ -2,6 +2,7 @@
 // once and an id is given once, whichever nodes are asked.
 import { hash, verify } from "node:crypto";
 import { denied } from "@parley/chat";
+import { rotationError } from "@parley/node";
 import { isSameAddress } from "@parley/platform/addresses";
 import { attempt } from "@parley/platform/errors";
 import {
@@ -10,7 +11,6 @@ import {
   MemberRole,
   ParleyError,
   type StatusResponse,
-  untranslated,
 } from "@parley/protocol";
 import { hasRole, type Newcomer } from "./growth.ts";
 
@@ -32,6 +32,8 @@ export interface Rotation {
   readonly step: "prepare" | "switch" | "finish" | "reseal";
   /** Of the new authority. Until all members have it, each new leader makes another. */
   readonly pin: string;
+  /** The ids of the members when that authority was made. No other server gets the secrets. */
+  readonly recipients: readonly number[];
   /** The members' new certificates, by their ids. */
   readonly certificates: Readonly<Record<number, string>>;
   /** What the step waits for; empty = nothing. */
@@ -44,15 +46,13 @@ export interface Joins {
   /** No id is given twice, so a removed server's certificate never names a member. */
   readonly lastId: number;
   readonly rotation?: Rotation | undefined;
+  /** Of the last finished rotation. */
+  readonly lastRecipients?: readonly number[];
 }
 
 export const NO_JOINS: Joins = { tokens: [], newcomers: [], lastId: 0 };
 
 const hashOf = (secret: string | Uint8Array) => hash("sha256", secret);
-
-export function rotationError(): ParleyError {
-  return denied(untranslated("The cluster is replacing its secrets. Try again afterwards."));
-}
 
 export function withToken(joins: Joins, secret: string, nowMs: number, ttlMs: number): Joins {
   if (joins.rotation !== undefined) throw rotationError();
@@ -120,6 +120,7 @@ export function withNewcomer(joins: Joins, asked: Attempt, members: readonly Mem
     (one) => one.id !== id && !isSameAddress(one.address, address),
   );
   return {
+    ...joins,
     tokens: joins.tokens.map((one) => (one === token ? { ...token, usedBy, expiresAtMs } : one)),
     newcomers: [...others, usedBy].toSorted((x, y) => x.id - y.id).slice(-TOKENS_MAX),
     lastId: Math.max(id, joins.lastId),

@@ -18,7 +18,7 @@ import {
   witnessSettings,
 } from "@parley/config/managed";
 import type { LeaderJob, Turn } from "@parley/jobs";
-import type { ManagementPort } from "@parley/node";
+import { type ManagementPort, rotationError } from "@parley/node";
 import type { ChatJobHost } from "@parley/node/jobs";
 import { parseAddress } from "@parley/platform/addresses";
 import { reasonOf } from "@parley/platform/errors";
@@ -49,7 +49,6 @@ import {
   checkSignature,
   type Joins,
   NO_JOINS,
-  rotationError,
   tokenFor,
   updated,
   withNewcomer,
@@ -167,8 +166,16 @@ export class Management implements ManagementPort {
   }
 
   async getRotation(): Promise<GetRotationResponse> {
-    const { rotation } = await this.#serving.joins.change((same) => same);
-    return { running: rotation !== undefined, problem: rotation?.problem ?? "" };
+    const { rotation, lastRecipients = [] } = await this.#serving.joins.change((same) => same);
+    return {
+      running: rotation !== undefined,
+      problem: rotation?.problem ?? "",
+      recipientIds: [...lastRecipients],
+    };
+  }
+
+  get isRotating(): boolean {
+    return this.#attached?.joins.value.rotation !== undefined;
   }
 
   /** For `status`, without the last full stop. A recovery can leave a rotation half done. */
@@ -189,7 +196,7 @@ export class Management implements ManagementPort {
     if (id === this.#self.id) return await this.#own.install(request);
     const { certificate: cert, key } = await certifyOperator(this.#folder, `n${this.#self.id}`);
     const tls = { ca: this.#folder.read("authority"), cert, key };
-    return await askMember(address, "installSecrets", request, tls);
+    return await askMember({ id, address }, "installSecrets", request, tls);
   }
 
   async join(request: JoinRequest): Promise<JoinResponse> {

@@ -51,5 +51,5 @@ async function ask(
     cert: folder.read("certificate"),
     key: folder.read("key"),
   };
-  return (await askMember(address, "renewCertificate", request, tls)).certificate;
+  return (await askMember({ id: 0, address }, "renewCertificate", request, tls)).certificate;
 }

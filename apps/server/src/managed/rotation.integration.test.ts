@@ -1,15 +1,18 @@
 // Rotations on real folders, without servers. tests/e2e/cluster/rotate-secrets.test.ts has those.
 import { X509Certificate } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
+import { createSecureServer } from "node:http2";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { sealingSecretsIn } from "@parley/chat/service";
 import { ServerFolder } from "@parley/config/managed";
+import { listenOn } from "@parley/platform/listen";
 import { type InstallSecretsRequest, Member, MemberRole, messageOf } from "@parley/protocol";
 import { hasIssued, parseCertificates } from "@parley/tls";
 import { issue, makeAuthority, publicKeyOf } from "@parley/tls/issue";
 import { signingAuthority } from "@parley/tls/managed";
 import { expect, onTestFinished, test } from "vitest";
+import { askMember } from "./ask-member.ts";
 import { NO_JOINS, updated, withToken } from "./joins.ts";
 import { OwnSecrets } from "./own-secrets.ts";
 import { RotationSteps, whyNoRotation, withRotation } from "./rotation.ts";
@@ -141,6 +144,52 @@ test("a deposed leader's secrets don't replace the next leader's", async () => {
   for (const leader of [lead(1), lead(2)]) await leader.step().then(() => leader.step());
   expect(joins.value.rotation?.step).toBe("switch");
   await expect(start(1).install(sent[0] as InstallSecretsRequest)).rejects.toThrow("later leader");
+});
+
+test.each(["prepare", "switch", "finish", "reseal"])(
+  "a server that is removed at the step %s has none of the final secrets",
+  async (step) => {
+    // A failed write at server 2 holds up the first step, after the secrets were sent there.
+    const { lead, joins, ids, sent, secretsOf, folderOf } = await rotating(2);
+    const leader = lead(1);
+    while (sent.length === 0 || joins.value.rotation?.step !== step) await leader.step();
+    ids.splice(1, 1);
+    for (let steps = 0; steps < 10; steps += 1) await leader.step();
+    expect(joins.value).toMatchObject({ rotation: undefined, lastRecipients: [1, WITNESS] });
+    const leaked = JSON.stringify(sent.filter(({ nodeId }) => nodeId === 2));
+    expect(leaked).toContain("PRIVATE KEY");
+    for (const secret of [secretsOf(1)[0], folderOf(1).read("authorityKey")])
+      expect(leaked).not.toContain(JSON.stringify(secret));
+  },
+);
+
+test("a server gets no secrets before it is stored as a recipient", async () => {
+  const { lead, joins, ids, sent } = await rotating();
+  const leader = lead(1);
+  ids.pop();
+  await leader.step();
+  ids.push(WITNESS);
+  await leader.step();
+  expect(sent).toEqual([]);
+  expect(joins.value.rotation?.recipients).toEqual(ids);
+});
+
+test("a member is verified by its id, whichever hosts its certificate names", async () => {
+  const authority = await makeAuthority("lab", { days: 9 });
+  const { certificate: cert, key } = await issue(
+    authority,
+    { role: "node", name: "3" },
+    ["former.test"],
+    { days: 9 },
+  );
+  const server = createSecureServer({ cert, key }, (_, response) => response.writeHead(404).end());
+  onTestFinished(() => void server.close());
+  const address = `127.0.0.1:${await listenOn(server, { host: "127.0.0.1", port: 0 })}`;
+  const tls = { ca: authority.certificate, cert, key };
+  const ask = (id: number) =>
+    askMember({ id, address }, "renewCertificate", { publicKey: Buffer.of() }, tls);
+  await expect(ask(3)).rejects.toThrow("UNIMPLEMENTED");
+  await expect(ask(2)).rejects.toThrow("belongs to node 3");
 });
 
 test("a rotation needs every server, ends all join tokens, and allows no new one", () => {

@@ -5,6 +5,7 @@ import { randomBytes } from "node:crypto";
 import { STATE_VERSION_0_5_0 } from "@parley/chat";
 import { pinOf, type ServerFolder } from "@parley/config/managed";
 import type { Steps } from "@parley/jobs";
+import { parseAddress } from "@parley/platform/addresses";
 import { reasonOf } from "@parley/platform/errors";
 import {
   type InstallSecretsRequest,
@@ -36,9 +37,16 @@ export function whyNoRotation({ newcomers }: Joins, status: Status): string | un
   return `Server ${waiting.id} has used a join token, but is no member yet. Run \`parley cluster remove-server ${waiting.id}\`, and let it join afterwards.`;
 }
 
+const BEGINNING: Rotation = {
+  step: "prepare",
+  pin: "",
+  recipients: [],
+  certificates: {},
+  problem: "",
+};
+
 export function withRotation(joins: Joins): Joins {
-  const rotation = { step: "prepare", pin: "", certificates: {}, problem: "" } as const;
-  return { ...joins, tokens: [], rotation };
+  return { ...joins, tokens: [], rotation: BEGINNING };
 }
 
 export interface RotationParts {
@@ -97,21 +105,34 @@ export class RotationSteps implements Steps {
         );
         return { ...rotation, step: "reseal" };
       case "reseal":
-        await reseal();
-        return undefined;
+        if (this.#hasSameMembers(rotation)) await reseal();
+        // A server that has left has the new secrets too.
+        return this.#hasSameMembers(rotation) ? undefined : BEGINNING;
     }
   }
 
-  /** The pin is stored before the secrets are sent, so that a deposed leader's don't count. */
+  #hasSameMembers({ recipients }: Rotation): boolean {
+    const members = this.#parts.members();
+    return (
+      members.length === recipients.length && members.every(({ id }) => recipients.includes(id))
+    );
+  }
+
+  /** The pin and the recipients are stored first, so that a deposed leader's secrets don't count. */
   async #prepare(rotation: Rotation): Promise<Rotation> {
     const { folder, joins, send } = this.#parts;
     const { revision } = joins;
     const { pin } = rotation;
-    if (this.#made === undefined || pinOf(this.#made.authority.certificate) !== pin) {
+    if (
+      this.#made === undefined ||
+      pinOf(this.#made.authority.certificate) !== pin ||
+      !this.#hasSameMembers(rotation)
+    ) {
       const authority = await makeNextAuthority(folder);
       const sealingSecret = randomBytes(32).toString("base64url");
       this.#made = { authority, sealingSecret, revision, certificates: {} };
-      return { ...rotation, pin: pinOf(authority.certificate) };
+      const recipients = this.#parts.members().map(({ id }) => id);
+      return { ...rotation, pin: pinOf(authority.certificate), recipients };
     }
     const made = this.#made;
     const { certificates } = made;
@@ -125,19 +146,22 @@ export class RotationSteps implements Steps {
       };
       const step = { $case: "prepare", value } as const;
       const { hosts, publicKey } = await send(member, { nodeId: member.id, pin, step });
-      certificates[member.id] = await certifyNode(made.authority, member.id, hosts, publicKey);
+      // A witness that has moved can't renew its certificate during a rotation.
+      const dialled = parseAddress(member.address)?.host;
+      const names = dialled === undefined || hosts.includes(dialled) ? hosts : [dialled, ...hosts];
+      certificates[member.id] = await certifyNode(made.authority, member.id, names, publicKey);
     });
     return { ...rotation, step: "switch", certificates };
   }
 
   /** One at a time, since a member drops its peers' old links when it finishes. */
   async #onEachMember(
-    { pin, step }: Rotation,
+    { pin, step, recipients }: Rotation,
     work: (member: Member) => Promise<unknown>,
   ): Promise<void> {
     for (const member of this.#parts.members()) {
       const task = `${pin} ${step} ${member.id}`;
-      if (this.#done.has(task)) continue;
+      if (this.#done.has(task) || !recipients.includes(member.id)) continue;
       await work(member).catch((cause) => {
         const why = member.healthy ? reasonOf(cause) : "it is down";
         throw new Error(
@@ -152,7 +176,10 @@ export class RotationSteps implements Steps {
   async #store(before: Rotation, rotation: Rotation | undefined): Promise<void> {
     await this.#parts.joins.change((joins) => {
       const isSame = joins.rotation?.step === before.step && joins.rotation.pin === before.pin;
-      return isSame ? { ...joins, rotation } : joins;
+      if (!isSame) return joins;
+      return rotation
+        ? { ...joins, rotation }
+        : { ...joins, rotation, lastRecipients: before.recipients };
     });
   }
 }

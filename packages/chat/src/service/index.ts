@@ -17,7 +17,7 @@ export type {
   TypingListener,
 } from "./replica.ts";
 export { formatSealingSecrets, type SealingText, sealingSecretsIn } from "./sealing-secrets.ts";
-export { fingerprintOf, SEALING_SETTING, type SealingConfig } from "./seals.ts";
+export { fingerprintOf, SEALING_SETTING, type SealingConfig, Seals } from "./seals.ts";
 export type { SessionHandler } from "./session.ts";
 export { shuttingDown } from "./session-registry.ts";
 export { witnessError } from "./witness-error.ts";

@@ -33,7 +33,7 @@ import { Bucket, FILES_LEAVE } from "./bucket.ts";
 import { CHORE_RECOVERY_MS, Chore } from "./chore.ts";
 import { Receivers } from "./receivers.ts";
 import { Relay } from "./relay.ts";
-import { resealerOn } from "./resealer.ts";
+import { Resealer } from "./resealer.ts";
 
 const LOOK_US = 50_000;
 /** How long after the last fault all tasks must be done. */
@@ -70,6 +70,7 @@ export interface JobsParts {
 export class Jobs {
   /** Worlds without jobs keep their files in the cluster. */
   readonly bucket: Bucket;
+  readonly resealer: Resealer;
   readonly #pushes: Pushes;
   readonly #later: Later;
   readonly #expiry: Expiry;
@@ -99,6 +100,7 @@ export class Jobs {
     this.#modals = new Modals(report, coverage);
     this.#app = new App(random.branch("app"), this.#appEvents);
     this.bucket = new Bucket(random.branch("bucket"), report, coverage);
+    this.resealer = new Resealer(report, coverage);
     audience.add(
       this.bucket,
       this.#pushes,
@@ -122,7 +124,7 @@ export class Jobs {
       filesJob(Number.NEGATIVE_INFINITY),
       (host) => this.bucket.moverOn(host),
       retentionJob,
-      (host) => resealerOn(host, this.#parts, () => this.#receivers.isCalm),
+      (host) => this.resealer.jobOn(host, () => this.#receivers.isCalm),
       (host) => this.#relay.jobOn(name, host),
       (host) => {
         this.#hosts.set(name, host);

@@ -244,6 +244,20 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     worlds: FAILOVERS,
   },
   {
+    name: "factor-keeps-old-secret",
+    what: "resealing leaves a second factor encrypted with the old secret",
+    edits: [
+      {
+        file: "packages/chat/src/features/identity/resealing.ts",
+        search: "factor, { sealedSecret })",
+        replacement: "factor, { revision })",
+      },
+    ],
+    caughtBy: ["second factors outlast resealing"],
+    seedsMax: 4,
+    worlds: FAILOVERS,
+  },
+  {
     name: "cap-moves-along",
     what: "each renewal of a sign-in moves its cap too, so that it never ends",
     edits: [
