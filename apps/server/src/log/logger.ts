@@ -1,4 +1,5 @@
 // Logs on standard output, one event a line. Secrets and what people write never reach them.
+import { isatty } from "node:tty";
 import type { Logger } from "@parley/cluster";
 import { attempt } from "@parley/platform/errors";
 import { type LevelWithSilent, pino } from "pino";
@@ -30,7 +31,14 @@ export async function logAsText(): Promise<void> {
 function standardOutput(): LogDestination {
   const destination = pino.destination({ dest: 1, sync: false, maxLength: PENDING_BYTES_MAX });
   // The reader of the logs may go away; the node stays.
-  destination.on("error", () => {});
+  let isFailing = false;
+  destination.on("error", () => (isFailing = true)).on("write", () => (isFailing = false));
+  // The library repeats a failing flush for ever, also at exit, so a closed terminal would hang it.
+  const hadTerminal = isatty(1);
+  const flushSync = destination.flushSync.bind(destination);
+  destination.flushSync = () => {
+    if (!isFailing && isatty(1) === hadTerminal) flushSync();
+  };
   return {
     write: (json) => destination.write(format(json)),
     flushSync: () => destination.flushSync(),
