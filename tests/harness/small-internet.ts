@@ -164,7 +164,7 @@ export class SmallInternet {
     return child.once("close", () => this.#programs.delete(child));
   }
 
-  /** A script whose input and output are piped, until the end of it all. It trusts the authority. */
+  /** A script with piped input and output, which trusts the authority. */
   spawnNode(number: number, args: readonly string[]): ChildProcess {
     const { node, env } = this.#options(number);
     const child = spawn("env", [...node, ...args], { env: { ...process.env, ...env } });

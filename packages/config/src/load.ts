@@ -289,8 +289,7 @@ export function parseConfig(file: string, text: string, options: ParseOptions = 
   }
 }
 
-function parse(file: string, text: string, options: ParseOptions): ClusterConfig {
-  const source = new Source(file, text);
+function checkedAgainstSchema(source: Source): ConfigFile {
   const value = source.toValue();
   const isJoining = typeof value === "object" && value !== null && "join" in value;
   const schema = isJoining ? joiningFileSchema : fileSchema;
@@ -303,7 +302,12 @@ function parse(file: string, text: string, options: ParseOptions): ClusterConfig
     throw source.error();
   }
   const valid: ConfigFile = { ...checked.output, nodes: checked.output.nodes ?? [] };
-  const parsed = withSlipsChecked(source, valid, settings);
+  return withSlipsChecked(source, valid, settings);
+}
+
+function parse(file: string, text: string, options: ParseOptions): ClusterConfig {
+  const source = new Source(file, text);
+  const parsed = checkedAgainstSchema(source);
   const { warnings } = source;
   const warnOfStray = (literal: string, meant: string) =>
     warnings.push(strayWarning(literal, meant));

@@ -157,6 +157,21 @@ test("the state hash is of now, of an index that is waited for, or of a kept one
   expect((await hashAt(256)).appliedIndex).toBe(256);
 });
 
+test("a backup is made although the node learns only then that the majority is gone", async () => {
+  const world = await World.start();
+  const { token } = await world.register("owner");
+  const snapshots: number[] = [];
+  const service = serviceOf(world, { onSnapshot: (revision) => void snapshots.push(revision) });
+  const readIndex = world.log.readIndex.bind(world.log);
+  world.log.readIndex = (options) => {
+    world.log.hasQuorum = false;
+    return readIndex(options);
+  };
+  service.backup(EMPTY, contextOf(world, token), new TestSink());
+  await world.clock.advance(100);
+  expect(snapshots).toHaveLength(1);
+});
+
 test("a backup holds all that was acknowledged before it was asked for; without a majority, all that this node has", async () => {
   const world = await World.start();
   const { token } = await world.register("owner");

@@ -167,8 +167,13 @@ export class ClusterService extends ManagementService {
     const { clusterId, hasQuorum } = replica.status();
     const nowMs = Math.floor(clock.wallMs());
     if (hasQuorum) {
-      await becomeCurrent(replica, clock, context, "whole");
-      return { clusterId, madeAtMs: nowMs };
+      try {
+        await becomeCurrent(replica, clock, context, "whole");
+        return { clusterId, madeAtMs: nowMs };
+      } catch (cause) {
+        // The majority may have died just before.
+        if (replica.status().hasQuorum) throw cause;
+      }
     }
     const madeAtMs = Math.min(nowMs, replica.accessCache.time.dateMs);
     return { clusterId, madeAtMs, staleMs: nowMs - madeAtMs };

@@ -265,6 +265,8 @@ describe.runIf(process.platform === "linux")("init and join", { timeout: 300_000
     expect((await old.run("backup", backup, "--data", old.dir)).code).toBe(0);
     await old.kill();
 
+    expect(await fresh.setUp("init", "--restore", `${backup}.typo`)).toContain("doesn't exist");
+    expect(() => fresh.read("certs/ca.crt")).toThrow("ENOENT");
     expect(await fresh.setUp("init", "--restore", backup)).toContain("Nothing was restored");
     const said = await fresh.setUp(
       "init",
@@ -274,6 +276,12 @@ describe.runIf(process.platform === "linux")("init and join", { timeout: 300_000
       join(old.dir, "sealing.secret"),
     );
     expect(said).toMatch(/goes back to.*The chat is at/s);
+    expect(
+      await fresh.ask("init", "--foreground", "--restore", backup, "--end-sign-ins"),
+    ).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining("parley cluster reset"),
+    });
     await until(
       () => fresh.log.includes("restarting with the new shared settings"),
       "the old settings",

@@ -35,7 +35,11 @@ export async function init(flags: InitFlags): Promise<void> {
   if (!flags.foreground) checkService(folder);
   writePrivately();
   if (!folder.has("config")) checkEmpty(folder);
-  if (!folder.has("config") || isUnused(folder)) await prepare(folder, flags);
+  const restoring = flags.restore === undefined ? undefined : await import("./restore.ts");
+  const isEmpty = !folder.has("config") || isUnused(folder);
+  // A mistyped name must leave no half of a server behind.
+  const given = isEmpty ? await restoring?.openGivenFiles(flags) : undefined;
+  if (isEmpty) await prepare(folder, flags);
   const config = folder.load();
   const [self] = config.nodes;
   if (!config.isManaged || self?.id !== 1)
@@ -48,8 +52,7 @@ export async function init(flags: InitFlags): Promise<void> {
     );
   checkSamePlace(flags, self);
   const isNew = !hasRun(folder);
-  const restoring = flags.restore === undefined ? undefined : await import("./restore.ts");
-  const isRestored = await restoring?.restoreInto(folder, self, flags);
+  const isRestored = await restoring?.restoreInto(folder, self, flags, given);
   await start(folder, self.id, flags.foreground);
   if (isRestored) await restoring?.untilSettingsApply(folder, flags.foreground);
   // A later start prints no secrets, and needs no majority.
@@ -97,6 +100,7 @@ async function prepare(folder: ServerFolder, flags: InitFlags): Promise<void> {
   await makeSecrets(folder, place);
   folder.writeSettings(settings);
   folder.writeConfig({ id: 1, ...place, isWitness: false }, []);
+  folder.write("restoreOptions", "{}");
 }
 
 /** The authority, the sealing secret, and the first server's certificate. */

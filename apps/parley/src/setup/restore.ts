@@ -42,12 +42,6 @@ export async function restoreInto(
   flags: InitFlags,
   { secret, ...opened }: GivenFiles = {},
 ): Promise<boolean> {
-  if (existsSync(self.dbPath) && remainsAt(self.dbPath) !== "interrupted") {
-    printLines([
-      "This server has a chat already, so nothing was restored. To try a backup beside it, add --trial.",
-    ]);
-    return false;
-  }
   const {
     restore: from = "",
     identity,
@@ -56,6 +50,18 @@ export async function restoreInto(
     revokeTokens,
     dropOverdue,
   } = flags;
+  const options = JSON.stringify({ name: basename(from), endSignIns, revokeTokens, dropOverdue });
+  if (existsSync(self.dbPath) && remainsAt(self.dbPath) !== "interrupted") {
+    const outcome = "This server has a chat already, so nothing was restored.";
+    // The same command also starts the server again. A folder of 0.4.0 doesn't say which that was.
+    if (folder.has("restoreOptions") && folder.read("restoreOptions") !== options)
+      throw new UsageError(
+        `${outcome} For another backup or other flags, run \`parley cluster reset\` first. To try a backup beside it, add --trial.`,
+      );
+    printLines([outcome]);
+    return false;
+  }
+  folder.write("restoreOptions", options);
   if (sealingSecret !== undefined)
     folder.write("sealingSecret", `${secret ?? secretIn(sealingSecret)}\n`);
   const choices = { endSignIns, revokeTokens, dropOverdue, trial: flags.trial };
@@ -80,7 +86,10 @@ export async function restoreInto(
     warn(
       "This backup brings back keys that were replaced since. Run `parley cluster rotate-secrets`.",
     );
-  printLines(epochLines(madeAtMs, outstandingOf([self]), choices));
+  printLines([
+    ...epochLines(madeAtMs, outstandingOf([self]), choices),
+    !flags.trial && "To use other flags, run `parley cluster reset`, and restore again.",
+  ]);
   return true;
 }
 

@@ -118,7 +118,7 @@ export class RotationSteps implements Steps {
     );
   }
 
-  /** The pin and the recipients are stored first, so that a deposed leader's secrets don't count. */
+  /** The pin and the recipients are stored first, so a deposed leader's secrets don't count. */
   async #prepare(rotation: Rotation): Promise<Rotation> {
     const { folder, joins, send } = this.#parts;
     const { revision } = joins;

@@ -108,7 +108,7 @@ function obstacleOf({ nodeId, purpose, fitAtMs }: Grant, nowMs: number): Obstacl
   if (nowMs - fitAtMs < OVERDUE_MS)
     return { reason: `n${nodeId} restarts first`, needsOperator: false };
   return {
-    reason: `the rollout has stopped, because n${nodeId} has not come back from its restart with ${purpose}. See its log, and start or remove it`,
+    reason: `the rollout has stopped, because n${nodeId} has not come back from its restart with ${purpose}. See its log. The next server restarts once you start or remove it, so first take a faulty package off every machine`,
     needsOperator: true,
   };
 }

@@ -30,6 +30,7 @@ const FILES = {
   settings: SETTINGS_FILE,
   removedSections: REMOVED_SECTIONS_FILE,
   addresses: "addresses.json",
+  restoreOptions: "restore-options.json",
   sealingSecret: "sealing.secret",
   authority: `${CERTS_FOLDER}/${CA_FILE}`,
   authorityKey: `${CERTS_FOLDER}/ca.key`,
