@@ -43,7 +43,7 @@ function save(server: ManagedServer, name: string, text: string): string {
   return join(server.dir, "..", name);
 }
 
-describe.runIf(process.platform === "linux")("init and join", { timeout: 300_000 }, () => {
+describe.runIf(process.platform === "linux")("init and join", { timeout: 900_000 }, () => {
   test("P6, P8: one server grows to three under writers, and any of them admits the next", async (context) => {
     const { machine, host } = machines(context);
     const [one, two, three] = [machine(1), machine(2), machine(3)];
@@ -186,13 +186,13 @@ describe.runIf(process.platform === "linux")("init and join", { timeout: 300_000
     expect(await apply("")).toContain("would remove the settings of https");
     const moving = (await three.ask("show-settings")).stdout.replace("8443", "8444");
     // The leader goes last, so it never gets them.
-    await three.ask("transfer-leader", "3");
+    await until(async () => (await three.ask("transfer-leader", "3")).code === 0, "n3 to lead");
     expect(await two.ask("apply-settings", save(one, "s.yaml", moving))).toMatchObject({
       code: 1,
       stdout: expect.stringMatching(/n1: .*new ones failed: .*8444.*not in effect/s),
     });
     expect((await three.ask("status")).output).toMatch(/new ones failed: .*8444/);
-    expect([await isTrusted(1), await isTrusted(3)]).toEqual([true, true]);
+    for (const n of [1, 3]) await until(() => isTrusted(n), `the previous settings at ${n}`);
     taken.close();
     await apply(moving);
     for (const n of [1, 2, 3]) await until(() => isTrusted(n, 8444), `the second try at ${n}`);

@@ -56,7 +56,7 @@ async function network({ onTestFinished }: TestContext) {
 const namesOf = (server: ManagedServer) =>
   new X509Certificate(server.read("certs/node.crt")).subjectAltName;
 
-describe.skipIf(await whyNoMachines())("moves", { timeout: 300_000 }, () => {
+describe.skipIf(await whyNoMachines())("moves", { timeout: 900_000 }, () => {
   test("members move one by one and all at once, also to IPv6, and find each other again", async (context) => {
     const { serverOn, readdress } = await network(context);
     const one = serverOn(1);
@@ -119,8 +119,8 @@ describe.skipIf(await whyNoMachines())("moves", { timeout: 300_000 }, () => {
     expect(await next.setUp(...joining, "--replica")).toContain("only a voter");
     const [replaced] = await Promise.all([
       next.setUp(...joining),
-      until(() => leader.log.includes("adding server 4"), "the successor").then(() =>
-        leader.kill(),
+      until(() => all.some(({ log }) => log.includes("adding server 4")), "the successor").then(
+        () => leader.kill(),
       ),
     ]);
     expect(replaced).toMatch(/as a voter.*has 3 voters/s);

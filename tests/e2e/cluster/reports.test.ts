@@ -196,7 +196,7 @@ let token = "";
 let roomId = 0;
 
 const eventually = <T>(check: () => Promise<T>) =>
-  vi.waitFor(check, { timeout: 60_000, interval: 500 });
+  vi.waitFor(check, { timeout: 120_000, interval: 500 });
 const backupFile = () => join(net.dir, "chat.backup");
 
 function remount(folder: string, option: string): void {
@@ -254,9 +254,13 @@ async function send(): Promise<{ revision: number; atMs: number }> {
 
 async function expectCurrentBackup(machine: number): Promise<void> {
   const { revision } = await send();
-  const { stdout, stderr } = await succeed(machine, "backup", backupFile(), "--json");
+  // During an election it rightly warns. The first that does not warn must be current.
+  const stdout = await eventually(async () => {
+    const ran = await succeed(machine, "backup", backupFile(), "--json");
+    expect(ran.stderr).toBe("");
+    return ran.stdout;
+  });
   expect(JSON.parse(stdout).revision).toBeGreaterThanOrEqual(revision);
-  expect(stderr).toBe("");
 }
 
 async function expectStaleBackup(machine: number): Promise<void> {
@@ -281,6 +285,10 @@ async function expectNoWarning(machine: number): Promise<void> {
   for (const n of ALL) await eventually(async () => expect(await consoleAt(n)).not.toMatch("FAIL"));
   const doctor = await eventually(() => succeed(machine, "cluster", "doctor"));
   expect(doctor.output).toContain("Any 1 machine may fail");
+  await eventually(() => expectQuietStatus(machine));
+}
+
+async function expectQuietStatus(machine: number): Promise<void> {
   const { output } = await succeed(machine, "status");
   expect(output.match(/^n\d .* \d+\.\d+\.\d+\S* +ok$/gm), output).toHaveLength(3);
   const usual =

@@ -14,7 +14,7 @@ import { until } from "../../harness/until.ts";
 
 test.runIf(process.platform === "linux")(
   "P6: two data nodes and a witness upgrade themselves, hold the state version, and back up before it rises",
-  { timeout: 300_000 },
+  { timeout: 900_000 },
   async ({ onTestFinished }) => {
     const dir = mkdtempSync(join(tmpdir(), "parley-rollout-"));
     const network = `127.${randomInt(1, 255)}.${randomInt(256)}.`;
@@ -50,12 +50,16 @@ test.runIf(process.platform === "linux")(
 
     const tls = { ca: one.read("certs/ca.crt") };
     const untilStatus = (what: string, holds: (status: StatusResponse) => boolean) =>
-      until(async () => {
-        status = await askNode(address(1), "status", {}, { tls, timeoutMs: 5_000 }).catch(
-          () => undefined,
-        );
-        return status !== undefined && holds(status);
-      }, what);
+      until(
+        async () => {
+          status = await askNode(address(1), "status", {}, { tls, timeoutMs: 5_000 }).catch(
+            () => undefined,
+          );
+          return status !== undefined && holds(status);
+        },
+        what,
+        240_000,
+      );
     const untilProblem = (words: string) => untilStatus(words, () => problems().includes(words));
     const untilVersions = (...versions: string[]) =>
       untilStatus(versions.join(), ({ members }) =>
@@ -87,8 +91,13 @@ test.runIf(process.platform === "linux")(
     expect(status).toMatchObject({ stateVersion: STATE_VERSION, stateVersionHeld: true });
 
     // Going back is installing the older package.
-    await one.ask("transfer-leader", "1");
     await install(older, 2);
+    const isBack = () => status?.members.find(({ id }) => id === 2)?.version === "7.0.0";
+    while (!isBack()) {
+      // As the leader it would wait for the others.
+      await untilStatus("n2 to go back, or to lead", ({ leaderId }) => isBack() || leaderId === 2);
+      if (!isBack()) await one.ask("transfer-leader", "1");
+    }
     await untilVersions("7.1.0", "7.0.0", "7.1.0");
     await install(newer, 2);
     await untilVersions("7.1.0", "7.1.0", "7.1.0");

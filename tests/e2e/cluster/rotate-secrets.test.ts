@@ -15,7 +15,7 @@ import { ManagedServer } from "../../harness/managed-server.ts";
 import { DIRECTORY, DOMAIN, SmallInternet, whyNoInternet } from "../../harness/small-internet.ts";
 import { until } from "../../harness/until.ts";
 
-describe.runIf(process.platform === "linux")("new secrets", { timeout: 300_000 }, () => {
+describe.runIf(process.platform === "linux")("new secrets", { timeout: 900_000 }, () => {
   test("P10: a rotation outlasts its command and its leader, and the old disk then opens nothing", async (context) => {
     const network = `127.${randomInt(1, 255)}.${randomInt(256)}.`;
     const address = (n: number) => `${network}${n}:7400`;
@@ -56,7 +56,10 @@ describe.runIf(process.platform === "linux")("new secrets", { timeout: 300_000 }
       code: 1,
       output: expect.stringContaining("not replaced yet"),
     });
-    await expect.poll(async () => (await two.ask("status")).output).toContain("waits for server 3");
+    await until(
+      async () => (await two.ask("status")).output.includes("waits for server 3"),
+      "the reason",
+    );
     const asNode = {
       tls: { ...tls, cert: lost.read("certificate"), key: lost.read("key") },
       timeoutMs: 30_000,
@@ -70,7 +73,10 @@ describe.runIf(process.platform === "linux")("new secrets", { timeout: 300_000 }
     await expect(renewal).rejects.toThrow("replacing its secrets");
     await one.kill();
     rmdirSync(blocked);
-    const [rotated] = await Promise.all([two.ask("rotate-secrets"), one.restart()]);
+    const [rotated] = await Promise.all([
+      two.ask("rotate-secrets", "--timeout", "60"),
+      one.restart(),
+    ]);
     expect(rotated, rotated.output).toMatchObject({ code: 0 });
 
     const written = crowd.acknowledged.length;
@@ -168,7 +174,7 @@ describe.runIf(process.platform === "linux")("new secrets", { timeout: 300_000 }
       "--sealing-secret",
       join(one.dir, "sealing.secret"),
     );
-    await expect.poll(() => restored.log).toContain(`got a certificate for ${DOMAIN}`);
+    await until(() => restored.log.includes(`got a certificate for ${DOMAIN}`), "a certificate");
     expect(await serial(3)).not.toBe(before);
   });
 });

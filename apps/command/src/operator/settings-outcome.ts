@@ -109,8 +109,11 @@ export async function followSettings(
       (): Outcome => ({ kind: "running", lines: ["No server answers."] }),
     );
     const nowMs = performance.now();
-    if (outcome.kind !== "blocked") unblockedAtMs = nowMs;
+    // A silent server may only have stalled.
+    const isHeldUp =
+      outcome.kind === "blocked" || (outcome.kind === "done" && outcome.lines.length > 0);
+    if (!isHeldUp) unblockedAtMs = nowMs;
     const isOver = nowMs - unblockedAtMs > BLOCKED_MS_MAX || nowMs - startedMs > waitMs;
-    if (isOver || outcome.kind === "done" || outcome.kind === "failed") return outcome;
+    if (isOver || (outcome.kind !== "running" && !isHeldUp)) return outcome;
   }
 }

@@ -34,6 +34,8 @@ const {
   MEMBER_ROLE_WITNESS: WITNESS,
 } = MemberRole;
 const ASK_MS_MAX = 15_000;
+/** A link that is only late must not lower the fault tolerance that `join` reports. */
+const LINKED_MS_MAX = 10_000;
 const REMOVED_MS_MAX = 30_000;
 /** A server that has been added may need hours for a large chat, and is waited for. */
 const ADDED_MS_MAX = 90_000;
@@ -206,6 +208,7 @@ async function untilSettled(
   isInForeground: boolean,
 ): Promise<StatusResponse | undefined> {
   let untilMs = performance.now() + ADDED_MS_MAX;
+  let settledAtMs: number | undefined;
   for (let members = contacts; performance.now() < untilMs; await delay(500)) {
     const reply = await askAny(members, folder.read("authority"), request).catch(() => {});
     // At a later start the token has expired, or there is no majority. A member knows its place.
@@ -213,7 +216,11 @@ async function untilSettled(
     if (own) return await currentStatus(folder, isInForeground);
     const { leaderId, nodeId, members: all = [] } = reply?.status ?? {};
     // Only the leader knows of all who wait.
-    if (reply?.settled && leaderId === nodeId) return reply.status;
+    if (reply?.settled && leaderId === nodeId) {
+      settledAtMs ??= performance.now();
+      const areLinked = all.every((one) => one.healthy && one.brokenLinkIds.length === 0);
+      if (areLinked || performance.now() - settledAtMs > LINKED_MS_MAX) return reply.status;
+    }
     const leader = all.find(({ id }) => id === leaderId);
     members = leader ? [leader.address, ...contacts] : contacts;
     if (all.some(({ id, healthy }) => id === reply?.id && healthy))

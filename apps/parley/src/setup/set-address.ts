@@ -25,7 +25,7 @@ import { chatLink, serverIn } from "./own-server.ts";
 import { listeningNotes, movedPlace, presentHost } from "./place.ts";
 import { askOwn, askStarted, checkService, logHint, start, stayIf, stop } from "./service.ts";
 
-const CONTACT_MS_MAX = 15_000;
+const CONTACT_MS_MAX = 45_000;
 
 export async function setAddress(flags: SetAddressFlags): Promise<void> {
   const folder = new ServerFolder(flags.data);

@@ -1,4 +1,5 @@
 // The ports that browsers know, 443 and 80, under a name that leads to every data node.
+
 import type { SecureContext } from "node:tls";
 import { type Contact, STATE_VERSION_0_4_0 } from "@parley/chat";
 import { RecordKey } from "@parley/chat/cluster";
@@ -13,6 +14,7 @@ import {
   type OrderCertificatesRequest,
   type OrderCertificatesResponse,
 } from "@parley/protocol";
+import { hasChat } from "@parley/protocol/health";
 import { HttpError } from "../http/exchange.ts";
 import type { Route } from "../http/route.ts";
 import { SealedRecord } from "../records.ts";
@@ -82,14 +84,19 @@ export class FrontDoor {
       };
       return checkName(name, leader, networkAt(this.#config.redirect_port));
     };
+    const appliedIndexes = (heardWithinMs: number) =>
+      host.members
+        .status()
+        .members.filter((member) => hasChat(member) && member.lastContactMs <= heardWithinMs)
+        .map(({ appliedIndex }) => appliedIndex);
+    const parts = { issued, challenges, names, clusterId, check, appliedIndexes };
     return {
       kind: "leader",
       name: "https",
       plural: "HTTPS certificates",
       results: ["issued", "failed"],
       hasWork: () => this.usesAcme && host.accessCache.stateVersion >= STATE_VERSION_0_4_0,
-      begin: (turn) =>
-        new Orders({ acme: this.#config.acme, issued, challenges, names, clusterId, check }, turn),
+      begin: (turn) => new Orders({ acme: this.#config.acme, ...parts }, turn),
     };
   };
 

@@ -19,8 +19,9 @@ import { isDue, type Pair } from "./certificates.ts";
 import { type ExposedKey, type Issued, keysToRevoke, withoutAccount } from "./issued.ts";
 import type { Obstacle } from "./name-check.ts";
 
-/** For the followers to apply the challenge. */
-const SPREAD_MS = 1_000;
+/** The authority may ask any data node, so the followers get this long to apply the challenge. */
+const SPREAD_MS_MAX = 10_000;
+const SPREAD_LOOK_MS = 250;
 
 export interface OrdersParts {
   readonly acme: HttpsConfig["acme"];
@@ -30,6 +31,8 @@ export interface OrdersParts {
   /** The chat's own first, and of the nodes only those that are `running`. */
   names(running: boolean): string[];
   clusterId(): string;
+  /** Of the leader, and of the other data nodes that it has heard within this time. */
+  appliedIndexes(heardWithinMs: number): number[];
   check(name: string): Promise<Obstacle | undefined>;
 }
 
@@ -177,6 +180,15 @@ export class Orders implements Steps {
     return undefined;
   }
 
+  async #untilSpread(): Promise<void> {
+    const applied = () => this.#parts.appliedIndexes(SPREAD_MS_MAX);
+    const wanted = Math.max(...applied());
+    for (let waitedMs = 0; waitedMs < SPREAD_MS_MAX; waitedMs += SPREAD_LOOK_MS) {
+      if (Math.min(...applied()) >= wanted) return;
+      await this.#turn.sleep(SPREAD_LOOK_MS);
+    }
+  }
+
   async #order(name: string, obstacle: Obstacle | undefined): Promise<void> {
     const { issued, challenges, acme } = this.#parts;
     const { accountKey } = issued.value;
@@ -186,7 +198,7 @@ export class Orders implements Steps {
     try {
       const pair = await order({ ...acme, accountKey, name }, async (token, answer) => {
         await challenges.change(() => ({ [token]: answer }));
-        await this.#turn.sleep(SPREAD_MS);
+        await this.#untilSpread();
       });
       // To a wrong clock, the new certificate is due too.
       const { nowMs, retryMs } = this.#timing;

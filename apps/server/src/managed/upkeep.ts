@@ -89,7 +89,7 @@ export class Upkeep {
       const nowMs = performance.now();
       this.settings.throwIfOverdue(nowMs - startedMs, electionMs);
       if (nowMs - renewedAtMs > renewalPauseMs) {
-        renewalPauseMs = Math.min(2 * renewalPauseMs, RENEWAL_LOOK_MS);
+        renewalPauseMs = Math.min((nowMs - startedMs) / 4, RENEWAL_LOOK_MS);
         renewedAtMs = nowMs;
         await this.renew(replica.status().members.map(({ address }) => address));
       }
