@@ -254,6 +254,10 @@ export class Site {
       errors: string[];
     }>({ do: "finish" });
     this.#acknowledged = acknowledged;
+    await until(async () => {
+      const members = (await this.statusOf(nodes[0] ?? 0))?.members ?? [];
+      return nodes.every((id) => members.some((one) => one.id === id && one.lag === 0));
+    }, "each node to have applied all sends");
     await this.judgeHistories(nodes, events);
     expect(errors).toEqual([]);
   }
