@@ -1,11 +1,28 @@
-// Test machines: network namespaces on one private switch. Their names include this process's id,
-// so the next run can clean up after a killed one.
+// Test machines: network namespaces on one private switch, or on a router that delays and drops
+// packets. Their names include this process's id, so the next run can clean up after a killed one.
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { createInterface } from "node:readline";
+import { fileURLToPath } from "node:url";
 
 const NAME = /^parley-([0-9]+)-[a-z0-9]+$/;
 const SUBNET = "10.77.0";
+const ROUTER = fileURLToPath(new URL("router.py", import.meta.url));
+
+/** The way from one machine to another. */
+export interface Path {
+  /** Each direction takes half of it. */
+  readonly roundTripMs: number;
+  /** 0.1 varies each packet's delay by ±10 %. Packets stay in order. */
+  readonly jitter?: number;
+  /** The share of packets that are dropped, 0–1. */
+  readonly loss?: number;
+  readonly bytesPerSecond?: number;
+}
+
+export type Paths = (from: number, to: number) => Path;
+
+let networks = 0;
 
 /** Why machines can't be made here; undefined = they can. */
 export async function whyNoMachines(): Promise<string | undefined> {
@@ -31,24 +48,37 @@ function ip(...args: readonly string[]): Promise<string> {
 export class Machines {
   readonly #numbers = new Set<number>();
   readonly #running = new Set<ChildProcess>();
+  readonly #unplugged = new Set<number>();
+  readonly #prefix = `parley-${process.pid}-n${++networks}`;
+  #router: { readonly process: Asked; paths: Paths } | undefined;
 
-  /** One for each number, 1–250. */
-  static async make(numbers: readonly number[]): Promise<Machines> {
+  /**
+   * One for each number, 1–250. With `paths` they are distant, which needs python3 and
+   * /dev/net/tun. Each call makes a network of its own, with the same addresses.
+   */
+  static async make(numbers: readonly number[], paths?: Paths): Promise<Machines> {
     await sweep();
     const machines = new Machines();
     await ip("netns", "add", machines.#switch);
-    await machines.#inSwitch("link", "add", "br0", "type", "bridge");
-    await machines.#inSwitch("link", "set", "br0", "up");
-    for (const number of numbers) await machines.#add(number);
+    try {
+      if (paths === undefined)
+        await machines.#inSwitch("link", "add", "br0", "up", "type", "bridge");
+      else await machines.#startRouter(numbers, paths);
+      for (const number of numbers) await machines.#add(number);
+      await machines.#tellRouter();
+    } catch (cause) {
+      await machines.destroy();
+      throw cause;
+    }
     return machines;
   }
 
   get #switch(): string {
-    return `parley-${process.pid}-sw`;
+    return `${this.#prefix}sw`;
   }
 
   #name(number: number): string {
-    return `parley-${process.pid}-m${number}`;
+    return `${this.#prefix}m${number}`;
   }
 
   static address(number: number): string {
@@ -59,25 +89,41 @@ export class Machines {
     const name = this.#name(number);
     await ip("netns", "add", name);
     this.#numbers.add(number);
-    const [inside, outside] = ["eth0", `port${number}`];
-    await ip(
-      "link",
-      "add",
-      inside,
-      "netns",
-      name,
-      "type",
-      "veth",
-      "peer",
-      "name",
-      outside,
-      "netns",
-      this.#switch,
-    );
-    await this.#inSwitch("link", "set", outside, "master", "br0", "up");
-    await this.#in(number, "addr", "add", `${Machines.address(number)}/24`, "dev", inside);
+    const port = `port${number}`;
+    if (this.#router === undefined) {
+      await this.#inSwitch("link", "add", port, "type", "veth", "peer", "eth0", "netns", name);
+      await this.#inSwitch("link", "set", port, "master", "br0", "up");
+    } else {
+      await this.#inSwitch("link", "set", port, "netns", name, "name", "eth0", "qlen", "10000");
+    }
+    await this.#in(number, "addr", "add", `${Machines.address(number)}/24`, "dev", "eth0");
     await this.#in(number, "link", "set", "lo", "up");
-    await this.#in(number, "link", "set", inside, "up");
+    await this.#in(number, "link", "set", "eth0", "up");
+    if (this.#router === undefined) return;
+    // Most servers use CUBIC, whatever this host does.
+    await this.#in(number, "route", "replace", `${SUBNET}.0/24`, "dev", "eth0", "congctl", "cubic");
+  }
+
+  async #startRouter(numbers: readonly number[], paths: Paths): Promise<void> {
+    const words = ["netns", "exec", this.#switch, "python3", ROUTER, ...numbers.map(String)];
+    this.#router = { process: new Asked(this.#track(spawn("ip", words))), paths };
+    // It answers once its devices exist.
+    await this.#tellRouter();
+  }
+
+  async #tellRouter(): Promise<void> {
+    const router = this.#router;
+    const plugged = [...this.#numbers].filter((number) => !this.#unplugged.has(number));
+    await router?.process.ask(
+      plugged.flatMap((from) => plugged.map((to) => ({ ...router.paths(from, to), from, to }))),
+    );
+  }
+
+  /** Changes the paths between distant machines. Connections stay open. */
+  async setPaths(paths: Paths): Promise<void> {
+    if (this.#router === undefined) throw new Error("these machines were made without paths");
+    this.#router.paths = paths;
+    await this.#tellRouter();
   }
 
   #in(number: number, ...args: readonly string[]): Promise<string> {
@@ -90,7 +136,10 @@ export class Machines {
 
   /** Pulls the cable, or puts it back. */
   async cable(number: number, state: "up" | "down"): Promise<void> {
-    await this.#inSwitch("link", "set", `port${number}`, state);
+    if (state === "down") this.#unplugged.add(number);
+    else this.#unplugged.delete(number);
+    if (this.#router === undefined) await this.#inSwitch("link", "set", `port${number}`, state);
+    else await this.#tellRouter();
   }
 
   /** Drops traffic in this direction only. */
@@ -135,6 +184,10 @@ export class Machines {
       stdio: ["pipe", "pipe", "pipe"],
       env: { ...process.env, ...env },
     });
+    return this.#track(child);
+  }
+
+  #track(child: ChildProcess): ChildProcess {
     this.#running.add(child);
     child.once("close", () => this.#running.delete(child));
     return child;
@@ -157,7 +210,9 @@ async function sweep(): Promise<void> {
   const names = (await ip("netns", "list")).split("\n").map((line) => line.split(" ")[0] ?? "");
   for (const name of names) {
     const pid = NAME.exec(name)?.[1];
-    if (pid !== undefined && !existsSync(`/proc/${pid}`)) await ip("netns", "del", name);
+    if (pid === undefined || existsSync(`/proc/${pid}`)) continue;
+    // Another network's sweep may come first.
+    await ip("netns", "del", name).catch(() => {});
   }
 }
 
