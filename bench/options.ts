@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "./pages.ts";
 import { install, isInstalled, PEERS, type Peer } from "./peers/packages.ts";
+import { SCENARIOS } from "./regions/scenarios.ts";
 
 export interface Options {
   readonly parts: readonly string[];
@@ -19,6 +20,10 @@ export interface Options {
   /** The length of one measurement. Warm-ups and long measurements are multiples of it. */
   readonly windowMs: number;
   readonly failovers: number;
+  /** Of the part `regions`. */
+  readonly scenarios: readonly string[];
+  /** Of its longest scenario. */
+  readonly durationMs: number;
   readonly people: number;
   /** Of the crowd, for the model of growth. Ascending. */
   readonly sizes: readonly number[];
@@ -39,6 +44,8 @@ const FLAGS = {
   rounds: { type: "string" },
   seconds: { type: "string" },
   failovers: { type: "string", default: "20" },
+  scenarios: { type: "string" },
+  duration: { type: "string", default: "600" },
   people: { type: "string", default: "2000" },
   sizes: { type: "string", default: "200,1000,4000" },
   sessions: { type: "string", default: "1000" },
@@ -67,6 +74,8 @@ function parse(parts: readonly string[]): Options {
     rounds: count("rounds", values.rounds ?? (quick ? "2" : "3")),
     windowMs: count("seconds", values.seconds ?? (quick ? "2" : "3")) * 1_000,
     failovers: count("failovers", values.failovers),
+    scenarios: chosen(values.scenarios, Object.keys(SCENARIOS)),
+    durationMs: count("duration", values.duration) * 1_000,
     people: count("people", values.people),
     sizes: counts("sizes", values.sizes),
     sessions: count("sessions", values.sessions),

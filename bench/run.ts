@@ -19,6 +19,7 @@ import { large } from "./parts/large.ts";
 import { moving } from "./parts/moving.ts";
 import { overload } from "./parts/overload.ts";
 import type { Part, Report } from "./parts/part.ts";
+import { regions } from "./parts/regions.ts";
 import { sends } from "./parts/sends.ts";
 import { sessions } from "./parts/sessions.ts";
 import { versus } from "./parts/versus.ts";
@@ -39,6 +40,7 @@ const PARTS: Record<string, Part> = {
   idle,
   failover,
   cable,
+  regions,
   fanout,
   webhooks,
   files,

@@ -1,0 +1,117 @@
+// Clusters on distant machines: this checkout, the one that `--against` names, and etcd.
+import { execFileSync } from "node:child_process";
+import { whyNoMachines } from "../../tests/harness/machines.ts";
+import type { Options } from "../options.ts";
+import { versionOf } from "../peers/packages.ts";
+import { DistantCluster } from "../regions/distant-cluster.ts";
+import {
+  type Figures,
+  type Plan,
+  SCENARIOS,
+  type Scenario,
+  type ScenarioName,
+} from "../regions/scenarios.ts";
+import { table, whole } from "../stats.ts";
+import type { Report } from "./part.ts";
+
+interface Side {
+  readonly name: string;
+  /** Undefined for etcd. */
+  readonly program: string | undefined;
+}
+
+export async function regions(options: Options): Promise<Report> {
+  const sections: Record<string, string> = {};
+  const obstacle = await whyNoMachines();
+  if (obstacle !== undefined) {
+    console.log(`The regions are skipped: ${obstacle}.`);
+    return { sections };
+  }
+  const sides = sidesOf(options);
+  const run = async (...names: ScenarioName[]): Promise<void> => {
+    for (const name of names.filter((one) => options.scenarios.includes(one))) {
+      const markdown = await compare(SCENARIOS[name], sides, options);
+      if (markdown !== undefined) sections[name] = markdown;
+    }
+  };
+  // These clusters mostly wait. Short gaps get little company, and the upload none.
+  await Promise.all([
+    run("loss"),
+    run("cut2", "kill2").then(() => Promise.all([run("kill100", "kill250"), run("far")])),
+  ]);
+  await run("upload");
+  return { sections };
+}
+
+function sidesOf({ program, against, peers }: Options): Side[] {
+  const sides: Side[] = [{ name: "Parley", program }];
+  if (against !== undefined) {
+    const version = execFileSync(process.execPath, [against, "--version"], { encoding: "utf8" });
+    sides.push({ name: /\d[\w.-]+/.exec(version)?.[0] ?? "before", program: against });
+  }
+  if (peers.includes("etcd")) sides.push({ name: `etcd ${versionOf("etcd")}`, program: undefined });
+  return sides;
+}
+
+/** A side that fails is left out of the table. Without this checkout's figures there is none. */
+async function compare(
+  scenario: Scenario,
+  all: readonly Side[],
+  { failovers, durationMs }: Options,
+): Promise<string | undefined> {
+  const sides = all.filter(({ program }) => program !== undefined || !scenario.isForParleyOnly);
+  const plan: Plan = { failovers, durationMs, inTurn: newQueue() };
+  const starts = sides.map(({ name, program }) => ({
+    name,
+    started: DistantCluster.start(program, scenario.paths),
+  }));
+  await Promise.allSettled(starts.map(({ started }) => started));
+  const columns = starts.map(async ({ name, started }) => {
+    try {
+      await using cluster = await started;
+      const figures = await scenario.measure(cluster, plan);
+      console.log(`${scenario.title}: ${name}`, figures);
+      return { name, figures };
+    } catch (cause) {
+      console.error(`${scenario.title}: ${name} failed.`, cause);
+      process.exitCode = 1;
+      return undefined;
+    }
+  });
+  const [ours, ...others] = await Promise.all(columns);
+  return (
+    ours &&
+    tableOf(
+      scenario.title,
+      ours,
+      others.filter((column) => column !== undefined),
+    )
+  );
+}
+
+function newQueue(): Plan["inTurn"] {
+  let last: Promise<unknown> = Promise.resolve();
+  return (work) => {
+    const result = last.then(work, work);
+    last = result;
+    return result;
+  };
+}
+
+interface Column {
+  readonly name: string;
+  readonly figures: Figures;
+}
+
+function tableOf(title: string, ours: Column, others: readonly Column[]): string {
+  const rows = Object.entries(ours.figures).map(([row, own]) => {
+    const theirs = others.map(({ figures }) => figures[row] ?? "");
+    const cells = [own, ...theirs].map((one) => (typeof one === "number" ? whole(one) : one));
+    const ratios = theirs.map((one) =>
+      typeof own === "number" && typeof one === "number" ? `**${(own / one).toFixed(2)}**` : "",
+    );
+    return [row, ...cells, ...ratios];
+  });
+  const names = others.map(({ name }) => name);
+  return table([title, ours.name, ...names, ...names.map((name) => `ratio to ${name}`)], rows);
+}
