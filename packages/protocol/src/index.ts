@@ -20,3 +20,4 @@ export * from "./server-text.ts";
 export { escapeFormulas } from "./text/csv.ts";
 export * from "./unseen.ts";
 export * from "./wire.ts";
+export * from "./write-cost.ts";

@@ -80,6 +80,7 @@ function look(node: RunningNode): void {
 
 /** Chores are the work that can wait for a moment. After any change, the next look does them. */
 function doChores(node: RunningNode): void {
+  node.roundTrips.measure();
   if (node.isLeader) {
     node.invitations.expire();
     node.configChanges.tick();

@@ -154,6 +154,7 @@ export function halt(node: RunningNode): void {
   node.parting?.cancel();
   node.driver.stop();
   node.silence.close();
+  node.roundTrips.close();
   node.snapshots.close();
   failRequests(node);
 }

@@ -126,10 +126,11 @@ export class PeerFrames {
 }
 
 /** Reports are kept and shown to operators, so they are bounded (P11). */
-function isSane({ state, matches, heardRaftIds, problems, version, rollout }: NodeReport): boolean {
+function isSane(report: NodeReport): boolean {
+  const { state, matches, heardRaftIds, roundTrips, problems, version, rollout } = report;
   if (JSON.stringify([version, rollout]).length > PROBLEMS_LENGTH_MAX) return false;
   if (problems.length > PROBLEMS_MAX || problems.join("").length > PROBLEMS_LENGTH_MAX)
     return false;
-  const members = Math.max(matches.length, heardRaftIds.length);
+  const members = Math.max(matches.length, heardRaftIds.length, roundTrips.length);
   return members <= REPORTED_MEMBERS_MAX && state <= MemberState.MEMBER_STATE_LEADER;
 }

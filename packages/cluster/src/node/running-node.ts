@@ -13,6 +13,7 @@ import { SilenceWatch } from "../leadership/silence-watch.ts";
 import type { Members } from "../membership/members.ts";
 import { PeerLiveness } from "../peers/peer-liveness.ts";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
+import { RoundTrips } from "../peers/round-trips.ts";
 import type { ClusterPorts, Timer } from "../ports.ts";
 import { ConfigChanges } from "../reconfiguration/config-changes.ts";
 import { Invitations } from "../reconfiguration/invitations.ts";
@@ -41,6 +42,7 @@ import { PeerFrames } from "./peer-frames.ts";
 export class RunningNode extends NodeBase {
   // Peers
   readonly liveness = new PeerLiveness(this.clock, 2 * electionMsOf(this.tuning));
+  readonly roundTrips: RoundTrips = new RoundTrips(this);
   readonly frames: PeerFrames = new PeerFrames(this);
   readonly time: ClusterClock = new ClusterClock(this);
 

@@ -20,6 +20,7 @@ import type { Leadership } from "../leadership/leadership.ts";
 import type { Members } from "../membership/members.ts";
 import { isJoint, majorityOf, roleOf } from "../membership/membership.ts";
 import type { PeerLiveness } from "../peers/peer-liveness.ts";
+import type { RoundTrips } from "../peers/round-trips.ts";
 import type { ClusterPorts, Logger, MonotonicClock } from "../ports.ts";
 import { knownVersion } from "../reconfiguration/state-versions.ts";
 import type { Backpressure } from "../replication/backpressure.ts";
@@ -56,6 +57,7 @@ interface Needs {
   readonly cache: Pick<LogCache, "compactedIndex">;
   readonly members: Members;
   readonly liveness: Pick<PeerLiveness, "reportOf" | "lastContactMs" | "isLive" | "freshMs">;
+  readonly roundTrips: Pick<RoundTrips, "report">;
   readonly backpressure: Pick<Backpressure, "isDiskLow" | "freeBytes">;
   readonly compaction: Pick<LogCompaction, "sizeBytes" | "dataFloor">;
   readonly snapshotCache: Pick<SnapshotCache, "usage">;
@@ -189,6 +191,7 @@ export class Status {
       problems: this.problems(),
       version: node.config.version,
       rollout: node.ports.rollout?.report(),
+      roundTrips: node.roundTrips.report(),
     };
   }
 
@@ -258,6 +261,7 @@ export class Status {
       differingSettings: this.#node.settings.differingOf(raftId),
       version: report?.version,
       rollout: report?.rollout,
+      roundTrips: report?.roundTrips ?? [],
     };
   }
 

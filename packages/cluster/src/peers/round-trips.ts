@@ -1,0 +1,107 @@
+// Measures the round trip to each peer, by the time that its machine takes to accept a connection.
+// The kernel answers such a knock, so the peer's load and its release make no difference.
+//
+// Lost packets and queues only ever add time, so the estimate is the least of the newest samples.
+import type { RoundTrip } from "@parley/protocol";
+import type { Members } from "../membership/members.ts";
+import { isVoter } from "../membership/membership.ts";
+import type { Attempt, MonotonicClock } from "../ports.ts";
+import type { PeerMesh } from "./peer-mesh.ts";
+
+/** Up to this round trip, two machines count as being in one place. */
+export const NEARBY_MS = 10;
+/** Assumed until the first sample: the other side of the world. */
+const UNMEASURED_MS = 300;
+/** Timers follow no longer round trip, so that a congested network can't put off a failover. */
+const FOLLOWED_MS_MAX = 500;
+const SAMPLES = 6;
+const PAUSE_MS = 5_000;
+/** The pause while the estimate is new, or the newest sample contradicts it. */
+const UNSURE_PAUSE_MS = 200;
+
+interface Peer {
+  samplesMs: readonly number[];
+  dueMs: number;
+  knock?: Attempt;
+}
+
+interface Needs {
+  readonly clock: MonotonicClock;
+  readonly mesh: Pick<PeerMesh, "peerIds" | "isUp" | "knock">;
+  readonly members: Pick<Members, "membership" | "nodeIdOf">;
+}
+
+export class RoundTrips {
+  /** For timers: the round trip to the farthest voter, as of the last `measure`. */
+  farthestMs = 0;
+  readonly #node: Needs;
+  readonly #peers = new Map<number, Peer>();
+
+  constructor(node: Needs) {
+    this.#node = node;
+  }
+
+  /** For timers: the round trip to one peer. */
+  toPeerMs(raftId: number): number {
+    const samplesMs = this.#peers.get(raftId)?.samplesMs ?? [];
+    return samplesMs.length === 0 ? UNMEASURED_MS : Math.min(...samplesMs, FOLLOWED_MS_MAX);
+  }
+
+  /** What has been measured, by node id. A peer that is down keeps its last estimate. */
+  report(): RoundTrip[] {
+    return [...this.#peers]
+      .filter(([, { samplesMs }]) => samplesMs.length > 0)
+      .map(([raftId, { samplesMs }]) => ({
+        peerId: this.#node.members.nodeIdOf(raftId),
+        durationUs: Math.round(Math.min(...samplesMs) * 1_000),
+      }));
+  }
+
+  /** Takes the samples that are due. */
+  measure(): void {
+    const { mesh, members, clock } = this.#node;
+    const peerIds = [...mesh.peerIds];
+    for (const raftId of this.#peers.keys()) if (!peerIds.includes(raftId)) this.#forget(raftId);
+    this.farthestMs = 0;
+    for (const raftId of peerIds) {
+      const peer = this.#peers.get(raftId) ?? { samplesMs: [], dueMs: 0 };
+      this.#peers.set(raftId, peer);
+      const isUp = mesh.isUp(raftId);
+      if (!isUp) peer.dueMs = 0;
+      else if (clock.monotonicMs() >= peer.dueMs) this.#sample(raftId, peer);
+      if (isVoter(members.membership, raftId) && (isUp || peer.samplesMs.length > 0)) {
+        this.farthestMs = Math.max(this.farthestMs, this.toPeerMs(raftId));
+      }
+    }
+  }
+
+  close(): void {
+    for (const raftId of this.#peers.keys()) this.#forget(raftId);
+  }
+
+  #sample(raftId: number, peer: Peer): void {
+    const { mesh, clock } = this.#node;
+    const startMs = clock.monotonicMs();
+    // If this process is busy, it sees the answer late. A short timer is then about as late.
+    let timerMs = Number.POSITIVE_INFINITY;
+    const timer = clock.after(NEARBY_MS / 4, () => {
+      timerMs = clock.monotonicMs() - startMs;
+    });
+    peer.dueMs = startMs + PAUSE_MS;
+    peer.knock?.close();
+    peer.knock = mesh.knock(raftId, () => {
+      timer.cancel();
+      peer.knock?.close();
+      const sampleMs = clock.monotonicMs() - startMs;
+      const wasBusy = sampleMs > NEARBY_MS && timerMs > sampleMs / 2;
+      if (!wasBusy) peer.samplesMs = [...peer.samplesMs, sampleMs].slice(-SAMPLES);
+      const isSurprise = !wasBusy && sampleMs > 1.5 * Math.min(...peer.samplesMs) + NEARBY_MS;
+      if (isSurprise || peer.samplesMs.length < SAMPLES) peer.dueMs = startMs + UNSURE_PAUSE_MS;
+    });
+  }
+
+  #forget(raftId: number): void {
+    this.#peers.get(raftId)?.knock?.close();
+    this.#peers.delete(raftId);
+  }
+}
