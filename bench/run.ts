@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { readOptions } from "./options.ts";
 import { pageOf, ROOT, type Run, writePlot, writeRun, writeSection } from "./pages.ts";
 import { costs } from "./parts/costs.ts";
-import { crowd } from "./parts/crowd.ts";
+import { crowd, meeting } from "./parts/crowd.ts";
 import { crowds } from "./parts/crowds.ts";
 import { cable, failover } from "./parts/failover.ts";
 import { fanout } from "./parts/fanout.ts";
@@ -29,6 +29,7 @@ import { writeScaling } from "./scaling/report.ts";
 
 const PARTS: Record<string, Part> = {
   crowd,
+  meeting,
   crowds,
   growth,
   sends,

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { ParleyError } from "@parley/client";
 import { inParallel, inTurn, within } from "../load.ts";
 import { seeded, textOfWords } from "../texts.ts";
-import type { Employee } from "./company.ts";
+import { type Employee, FIRST_WORDS } from "./company.ts";
 import type { Person, Venue } from "./person.ts";
 
 const ARRIVALS_AT_ONCE = 64;
@@ -26,6 +26,8 @@ export class Counts {
   missing = 0;
   /** From a send to each tab that is not hidden. */
   readonly screenMs: number[] = [];
+  /** From each send to its acknowledgement. */
+  readonly sendMs: number[] = [];
   /** Those that reached a person, by reason. */
   readonly errors = new Map<string, number>();
 }
@@ -57,6 +59,8 @@ export class Crowd implements AsyncDisposable {
   #work: NodeJS.Timeout | undefined;
   /** The people's clock is behind by so much. */
   #restedMs = 0;
+  /** Everybody looks at the room of all. */
+  #isMeeting = false;
   #isGone = false;
 
   /** Resolves when everybody has a room open, or has failed, which counts as an error. */
@@ -93,7 +97,9 @@ export class Crowd implements AsyncDisposable {
     const acts: Record<keyof typeof EVERY_MS, (one: Present, random: Random) => Promise<unknown>> =
       {
         write: (one, random) => this.#write(one, 3 + Math.floor(random() * 20)),
-        open: (one, random) => this.#open(one, pick(one.employee.roomIds, random)),
+        open: async (one, random) => {
+          if (!this.#isMeeting) await this.#open(one, pick(one.employee.roomIds, random));
+        },
         search: async ({ person }) => person.search?.(textOfWords(1)),
       };
     // With dice for each kind of act, the same people do the same in every chat, at any speed.
@@ -110,6 +116,27 @@ export class Crowd implements AsyncDisposable {
           act(pick(inUse, random), random).catch(this.#failed);
       }
     }, TICK_MS);
+  }
+
+  /** Everybody opens the room of all, and stays there. They go on writing to other rooms. */
+  async meet(): Promise<void> {
+    this.#isMeeting = true;
+    await inParallel(this.#present.flat(), ARRIVALS_AT_ONCE, async (one) => {
+      one.person.show?.();
+      await this.#open(one, inTurn(one.employee.roomIds, 0)).catch(this.#failed);
+    });
+  }
+
+  /** Somebody writes to the room of all, once a second. */
+  async addressAll(seconds: number): Promise<void> {
+    const online = this.#present.flat();
+    const random = seeded(seconds);
+    const beganMs = performance.now();
+    for (let second = 1; second <= seconds; second += 1) {
+      const { person, employee } = pick(online, random);
+      this.#send(person, inTurn(employee.roomIds, 0), FIRST_WORDS).catch(this.#failed);
+      await sleep(Math.max(0, beganMs + 1_000 * second - performance.now()));
+    }
   }
 
   /** Nobody acts for so long. Then all go on where they were, also in the middle of typing. */
@@ -159,11 +186,17 @@ export class Crowd implements AsyncDisposable {
       if (this.#restedMs > restedMs) await sleep(this.#restedMs - restedMs);
       if (this.#isGone) return;
     }
+    await this.#send(person, roomId, words);
+  }
+
+  async #send(person: Person, roomId: number, words: number): Promise<void> {
     const body = `${textOfWords(words)} ${this.#sent.size}`;
     const waiting = new Set(this.#members.get(roomId));
     this.#counts.missing += waiting.size;
-    this.#sent.set(body, { atMs: performance.now(), counts: this.#counts, waiting });
+    const sent = { atMs: performance.now(), counts: this.#counts, waiting };
+    this.#sent.set(body, sent);
     await person.send(roomId, body);
+    sent.counts.sendMs.push(performance.now() - sent.atMs);
   }
 
   #delivered(body: string, employee: Employee, isHidden: boolean): void {
@@ -171,7 +204,7 @@ export class Crowd implements AsyncDisposable {
     if (sent === undefined || !sent.waiting.delete(employee)) return;
     sent.counts.missing -= 1;
     this.#counts.deliveries += 1;
-    if (!isHidden) this.#counts.screenMs.push(performance.now() - sent.atMs);
+    if (!isHidden || this.#isMeeting) this.#counts.screenMs.push(performance.now() - sent.atMs);
   }
 
   readonly #countFrame = (): void => {

@@ -44,6 +44,7 @@ export async function onParley(name: string, program: string, people: number): P
       clients.set(client, arrival);
       return {
         open: (roomId) => tab.open(roomId),
+        show: () => tab.show(),
         typing: (roomId) => client.typing(roomId),
         send: (roomId, body) => client.send(roomId, body),
         search: (query) => client.search({ query }),

@@ -47,6 +47,8 @@ export interface Arrival {
 export interface Person {
   /** Reads the last page of a room that is not the open one. */
   open?(roomId: number): Promise<void>;
+  /** Brings a hidden tab to the front. */
+  show?(): void;
   typing?(roomId: number): void;
   send(roomId: number, body: string): Promise<unknown>;
   search?(query: string): Promise<unknown>;

@@ -11,6 +11,7 @@ import { type Counts, Crowd, TYPING_MS } from "./crowd.ts";
 import type { Faults, Side, Venue } from "./person.ts";
 
 const BUSY_WINDOWS = 5;
+const MEETING_WINDOWS = 10;
 /** A call that a fault holds up fails after 10 s. */
 const AFTER_FAULT_MS = 11_000;
 /** What has not come by then is missing. */
@@ -36,6 +37,10 @@ export type Figure =
   | "frames"
   | "p50Ms"
   | "p99Ms"
+  | "meetingPercent"
+  | "meetingPeoplePercent"
+  | "meetingP50Ms"
+  | "meetingSendP99Ms"
   | "missing"
   | "errors"
   | "inUseS"
@@ -47,9 +52,11 @@ export type Figure =
   | "restartErrors"
   | "unfinished";
 type Wait = "arrivalS" | "failoverS" | "rollingS" | "restartS";
-interface Size extends Pick<Options, "people" | "windowMs"> {
+export interface Size extends Pick<Options, "people" | "windowMs"> {
   /** The round ends after the leader's death. */
   readonly skipsRestarts?: boolean;
+  /** In place of the rest and the faults, everybody reads one room. */
+  readonly hasMeeting?: boolean;
 }
 
 /** The longest that a round waits for each, in seconds. */
@@ -104,6 +111,7 @@ class Round {
     try {
       const arrival = await this.#arrive(venue);
       await this.#work(counts);
+      if (this.#size.hasMeeting) return await this.#meet(venue, counts);
       const idlePercent = await this.#rest();
       this.figures.arrivalCpuS = arrival.cpuS - (idlePercent / 100) * arrival.waitedS;
     } finally {
@@ -161,7 +169,26 @@ class Round {
       frames: busy.frames / busy.deliveries,
       ...latencyOf(busy.screenMs),
     } satisfies Figures);
+    await this.#noteMissing(counts);
+  }
 
+  /** There is no warm-up, since the first message draws a read mark from everybody. */
+  async #meet({ faults }: Venue, counts: Counts[]): Promise<void> {
+    await this.#crowd.meet();
+    await faults?.settle();
+    const meeting = this.#crowd.count();
+    counts.push(meeting);
+    const serversPercent = watchPercent(this.#servers.pids);
+    const peoplePercent = watchPercent([process.pid]);
+    await this.#crowd.addressAll((MEETING_WINDOWS * this.#size.windowMs) / 1_000);
+    this.figures.meetingPercent = serversPercent();
+    this.figures.meetingPeoplePercent = peoplePercent();
+    await this.#noteMissing(counts);
+    this.figures.meetingP50Ms = latencyOf(meeting.screenMs).p50Ms;
+    this.figures.meetingSendP99Ms = latencyOf(meeting.sendMs).p99Ms;
+  }
+
+  async #noteMissing(counts: Counts[]): Promise<void> {
     const afterwards = this.#crowd.count();
     const checked = [...counts];
     counts.push(afterwards);

@@ -55,6 +55,7 @@ export class Tab {
   readonly #readers: Sdk.RoomReaders;
   readonly #roomEvents: Sdk.RoomEvents | undefined;
   readonly #parts: ({ close(): void } | undefined)[];
+  #isHidden: boolean;
   #leaveRoom: ((() => void) | undefined)[] = [];
 
   /** Resolves when the rooms are listed. */
@@ -85,6 +86,7 @@ export class Tab {
     const waiting = { client, sync, accountId, unreadOnly: true, uncountedOnly: true };
     this.options = options;
     this.client = client;
+    this.#isHidden = options.isHidden;
     this.#sync = sync;
     this.#marks = new code.ReadMarks(client);
     this.#people = new code.People(client);
@@ -125,6 +127,11 @@ export class Tab {
     if (lastSeq > readSeq) this.#see(roomId, lastSeq);
   }
 
+  show(): void {
+    this.#isHidden = false;
+    this.client.setHidden?.(false);
+  }
+
   async close(): Promise<void> {
     for (const part of this.#parts) part?.close();
     await Promise.all([this.#sync.close(), this.client.close()]);
@@ -140,6 +147,6 @@ export class Tab {
   }
 
   #see(roomId: number, seq: number): void {
-    if (roomId === this.roomId && !this.options.isHidden) this.#marks.seen(roomId, seq);
+    if (roomId === this.roomId && !this.#isHidden) this.#marks.seen(roomId, seq);
   }
 }

@@ -2,7 +2,8 @@
 import { onEjabberd } from "../crowd/on-ejabberd.ts";
 import { onNats } from "../crowd/on-nats.ts";
 import { onParley } from "../crowd/on-parley.ts";
-import { boundsOf, type Figure, type Figures, playRound } from "../crowd/round.ts";
+import type { Side } from "../crowd/person.ts";
+import { boundsOf, type Figure, type Figures, playRound, type Size } from "../crowd/round.ts";
 import { TITLES } from "../crowd/titles.ts";
 import type { Options } from "../options.ts";
 import { median, sum, table, whole } from "../stats.ts";
@@ -18,12 +19,42 @@ const COUNTED: readonly Figure[] = [
   "rollingErrors",
 ];
 
+const OF_MEETING: readonly Figure[] = [
+  "meetingPercent",
+  "meetingPeoplePercent",
+  "meetingP50Ms",
+  "meetingSendP99Ms",
+];
+
 export async function crowd(options: Options): Promise<Report> {
-  const { program, against, people, peers, rounds } = options;
-  const sides = [await onParley(against === undefined ? "Parley" : "after", program, people)];
-  if (against !== undefined) sides.push(await onParley("before", against, people));
+  const { program, people, peers } = options;
+  const sides = await parleySides(options);
   if (peers.includes("ejabberd")) sides.push(...onEjabberd(program, people));
   if (peers.includes("nats")) sides.push(onNats(program, people));
+  const shown = (Object.keys(TITLES) as Figure[]).filter((name) => !OF_MEETING.includes(name));
+  return { sections: { crowd: await compare(sides, options, shown) } };
+}
+
+/** The same people at work, and then all in one room. */
+export async function meeting(options: Options): Promise<Report> {
+  const sides = await parleySides(options);
+  const shown: Figure[] = ["serversPercent", ...OF_MEETING, "errors", ...SUMMED];
+  return { sections: { meeting: await compare(sides, { ...options, hasMeeting: true }, shown) } };
+}
+
+async function parleySides({ program, against, people }: Options): Promise<Side[]> {
+  const sides = [await onParley(against === undefined ? "Parley" : "after", program, people)];
+  if (against !== undefined) sides.push(await onParley("before", against, people));
+  return sides;
+}
+
+/** Plays the rounds, and returns the table of these figures. */
+async function compare(
+  sides: readonly Side[],
+  options: Options & Size,
+  shown: readonly Figure[],
+): Promise<string> {
+  const { against, people, rounds } = options;
   const played = sides.map((side) => ({ side, all: [] as Figures[] }));
   for (let round = 0; round < rounds; round += 1) {
     for (const { side, all } of played) all.push(await playRound(side, options));
@@ -31,7 +62,7 @@ export async function crowd(options: Options): Promise<Report> {
 
   const withRatio = (cells: readonly string[], ratio: string): readonly string[] =>
     against === undefined ? cells : cells.toSpliced(2, 0, ratio);
-  const rows = (Object.keys(TITLES) as Figure[]).map((name) => {
+  const rows = shown.map((name) => {
     const bound = boundsOf(people)[name];
     const figures = played.map(({ all }) => {
       const samples = all.flatMap((one) => one[name] ?? []).filter((one) => !Number.isNaN(one));
@@ -46,7 +77,7 @@ export async function crowd(options: Options): Promise<Report> {
   });
   const names = sides.map(({ name }) => name);
   const header = [`${whole(people)} people, median of ${rounds}`, ...withRatio(names, "ratio")];
-  return { sections: { crowd: table(header, rows) } };
+  return table(header, rows);
 }
 
 function ratioOf([ours = Number.NaN, theirs = 0]: readonly number[], bound = theirs): string {
