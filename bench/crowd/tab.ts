@@ -11,6 +11,7 @@ const ROWS_ON_SCREEN = 12;
 
 interface ReadMarks {
   seen(roomId: number, seq: number): void;
+  watch(roomId: number, threadRootSeq: number): () => void;
   apply?(event: Sdk.Event): void;
   close(): void;
 }
@@ -20,7 +21,7 @@ type Newer = "ActivityList" | "LaterList" | "OwnNotifications" | "OwnSidebar" | 
 export type PageCode = Omit<typeof Sdk, Newer> &
   Partial<Pick<typeof Sdk, Newer>> & {
     webSocketTransport(options: SocketOptions): Sdk.Transport;
-    ReadMarks: new (client: Sdk.ParleyClient) => ReadMarks;
+    ReadMarks: new (client: Sdk.ParleyClient, rooms: Sdk.ChatSync["rooms"]) => ReadMarks;
   };
 
 export async function pageCodeOf(program: string): Promise<PageCode> {
@@ -88,7 +89,7 @@ export class Tab {
     this.client = client;
     this.#isHidden = options.isHidden;
     this.#sync = sync;
-    this.#marks = new code.ReadMarks(client);
+    this.#marks = new code.ReadMarks(client, sync.rooms);
     this.#people = new code.People(client);
     this.#readers = new code.RoomReaders(client, sync);
     this.#roomEvents = code.RoomEvents && new code.RoomEvents(client, sync);
@@ -125,6 +126,7 @@ export class Tab {
     for (const { authorId } of messages.slice(-ROWS_ON_SCREEN)) void this.#people.lookUp(authorId);
     this.#roomEvents?.want(roomId, messages[0]?.seq ?? 0, lastSeq);
     if (lastSeq > readSeq) this.#see(roomId, lastSeq);
+    if (roomId === this.roomId) this.#leaveRoom.push(this.#marks.watch(roomId, 0));
   }
 
   show(): void {
@@ -138,6 +140,7 @@ export class Tab {
   }
 
   #take(event: Sdk.Event): void {
+    this.#people.apply(event);
     this.#marks.apply?.(event);
     if (event.event?.$case !== "message") return;
     const message = event.event.value;

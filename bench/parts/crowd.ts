@@ -38,7 +38,7 @@ export async function crowd(options: Options): Promise<Report> {
 /** The same people at work, and then all in one room. */
 export async function meeting(options: Options): Promise<Report> {
   const sides = await parleySides(options);
-  const shown: Figure[] = ["serversPercent", ...OF_MEETING, "errors", ...SUMMED];
+  const shown: Figure[] = [...OF_MEETING, "errors", ...SUMMED];
   return { sections: { meeting: await compare(sides, { ...options, hasMeeting: true }, shown) } };
 }
 

@@ -98,7 +98,7 @@ export class Chat {
     this.deliveries = this.own(new Deliveries(client));
     this.health = this.own(new HealthMonitor(client));
     this.outbox = new ObservableValue(client.outbox());
-    this.reads = this.own(new ReadMarks(client));
+    this.reads = this.own(new ReadMarks(client, sync.rooms));
     this.blocked = this.own(new BlockedAccounts(client, sync));
     this.presences = this.own(new Presences(client));
     this.people = new People(client);

@@ -1,9 +1,15 @@
-import type { Event, ParleyClient, Room } from "@parley/client/browser";
+import type { ChatSync, Event, ParleyClient, Room } from "@parley/client/browser";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ReadMarks } from "./read-marks.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
+
+const LARGE = 99;
+const large = { id: LARGE, memberCount: 2_000, readSeq: 0 };
+const rooms = {
+  getSnapshot: () => ({ rooms: [{ id: 7, memberCount: 199, readSeq: 0 }, large] }),
+} as unknown as ChatSync["rooms"];
 
 /** Records marks as room:thread:seq. They succeed if `isAnswered`. */
 function marksOf(isAnswered = () => true) {
@@ -14,7 +20,7 @@ function marksOf(isAnswered = () => true) {
       return isAnswered() ? Promise.resolve({}) : Promise.reject(new Error("no majority"));
     },
   };
-  return { marks: new ReadMarks(client as unknown as ParleyClient), told };
+  return { marks: new ReadMarks(client as unknown as ParleyClient, rooms), told };
 }
 
 test("the first is told at once, then the newest at most once in two seconds; rooms and threads each by themselves", async () => {
@@ -69,12 +75,53 @@ test("a slow node gets one mark at a time, and a pause of twice its delay", asyn
     told.push(seq);
     return new Promise((resolve) => setTimeout(resolve, 3_000, {}));
   };
-  const marks = new ReadMarks({ call } as unknown as ParleyClient);
+  const marks = new ReadMarks({ call } as unknown as ParleyClient, rooms);
   for (let seq = 1; seq <= 10; seq += 1) {
     marks.seen(7, seq);
     await vi.advanceTimersByTimeAsync(1_000);
   }
   expect(told).toEqual([1, 9]);
+});
+
+test("2,000 who watch one room send few marks, spread evenly, and none is lost", async () => {
+  const pages = Array.from({ length: 2_000 }, () => marksOf());
+  const count = () => pages.flatMap(({ told }) => told).length;
+  for (const { marks } of pages) marks.watch(LARGE, 0);
+  for (let seq = 1; seq <= 5; seq += 1) {
+    const before = count();
+    for (const { marks } of pages) marks.seen(LARGE, seq);
+    await vi.advanceTimersByTimeAsync(1_000);
+    expect(count() - before).toBeLessThan(200);
+  }
+  await vi.advanceTimersByTimeAsync(32_000);
+  expect(new Set(pages.map(({ told }) => told.at(-1)))).toEqual(new Set([`${LARGE}:0:5`]));
+});
+
+test.each<[string, (marks: ReadMarks, stopWatching: () => void) => unknown]>([
+  ["looking away", (_, stopWatching) => stopWatching()],
+  ["hiding the page", (marks) => marks.hurry()],
+  ["a message that notifies", (marks) => marks.expedite(LARGE, 1)],
+  ["marking as unread", (marks) => marks.settle(LARGE, 0)],
+])("%s ends the delay in a large room", async (_, act) => {
+  const { marks, told } = marksOf();
+  const stopWatching = marks.watch(LARGE, 0);
+  marks.seen(LARGE, 1);
+  expect(told).toEqual([]);
+  act(marks, stopWatching);
+  expect(told).toEqual([`${LARGE}:0:1`]);
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(told).toHaveLength(1);
+});
+
+test("a smaller room, a thread and a message that notified before it was drawn have no delay", () => {
+  const { marks, told } = marksOf();
+  marks.watch(7, 0);
+  marks.watch(LARGE, 0);
+  marks.seen(7, 1);
+  marks.seen(LARGE, 3, 2);
+  marks.expedite(LARGE, 4);
+  marks.seen(LARGE, 4);
+  expect(told).toEqual(["7:0:1", `${LARGE}:2:3`, `${LARGE}:0:4`]);
 });
 
 test("a page that is closed tells no more", async () => {

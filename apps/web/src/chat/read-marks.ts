@@ -1,11 +1,18 @@
 // Reports how far the user has read, at most once every two seconds per room or thread. Until the
 // servers confirm it, the page counts those messages as read itself.
-import type { Event, ParleyClient, Room } from "@parley/client/browser";
+//
+// When thousands watch one room, their marks would cost far more than its messages. Large rooms
+// show no read receipts, so there a mark is delayed for as long as the user keeps watching.
+import type { ChatSync, Event, ParleyClient, Room } from "@parley/client/browser";
 import { Store } from "./store.ts";
 
 const PAUSE_MS = 2_000;
 /** A slow answer tells of a busy node, which then gets a pause of twice that time, up to this. */
 const PAUSE_MS_MAX = 10_000;
+const LARGE_ROOM_MEMBERS = 200;
+/** The delay is random up to this, so a room's readers send about 130 marks a second together. */
+const DELAY_MS_PER_MEMBER = 15;
+const DELAY_MS_MAX = 30_000;
 
 interface Mark {
   readonly roomId: number;
@@ -18,7 +25,12 @@ interface Mark {
   asked: number;
   /** Confirmed by the servers. */
   told: number;
-  timer: ReturnType<typeof setTimeout> | undefined;
+  /** The last message that other devices would announce, unless it is marked soon. */
+  urgentSeq: number;
+  /** Ends the pause after a report. */
+  timer?: ReturnType<typeof setTimeout> | undefined;
+  /** Ends the delay before one. */
+  delay?: ReturnType<typeof setTimeout> | undefined;
 }
 
 const NO_MARK = { wanted: 0, end: 0, asked: 0, told: 0 };
@@ -26,14 +38,16 @@ const NOTHING_UNREAD = { unreadCount: 0, mentionCount: 0 };
 
 export class ReadMarks extends Store {
   readonly #client: ParleyClient;
+  readonly #rooms: ChatSync["rooms"];
   /** By room and thread. */
   readonly #marks = new Map<string, Mark>();
   /** Rooms and threads whose end the user is looking at. */
   #watched: readonly string[] = [];
 
-  constructor(client: ParleyClient) {
+  constructor(client: ParleyClient, rooms: ChatSync["rooms"]) {
     super();
     this.#client = client;
+    this.#rooms = rooms;
   }
 
   /** The user has read up to `seq`, and more follows. Marks only move forward. */
@@ -41,7 +55,14 @@ export class ReadMarks extends Store {
     const mark = this.#markOf(roomId, threadRootSeq);
     if (seq <= mark.wanted) return;
     mark.wanted = seq;
-    if (mark.timer === undefined) void this.#tell(mark);
+    this.#tellWhenDue(mark);
+  }
+
+  /** The message notifies the user. Its mark is not delayed, so that their phone stays quiet. */
+  expedite(roomId: number, seq: number): void {
+    const mark = this.#markOf(roomId, 0);
+    mark.urgentSeq = Math.max(mark.urgentSeq, seq);
+    this.#tellWhenDue(mark);
   }
 
   /** The user has read everything, which ends at `seq`. */
@@ -70,7 +91,7 @@ export class ReadMarks extends Store {
 
   #markOf(roomId: number, threadRootSeq: number): Mark {
     const key = keyOf(roomId, threadRootSeq);
-    const mark = this.#marks.get(key) ?? { roomId, threadRootSeq, ...NO_MARK, timer: undefined };
+    const mark = this.#marks.get(key) ?? { roomId, threadRootSeq, ...NO_MARK, urgentSeq: 0 };
     this.#marks.set(key, mark);
     return mark;
   }
@@ -93,7 +114,11 @@ export class ReadMarks extends Store {
   watch(roomId: number, threadRootSeq: number): () => void {
     const key = keyOf(roomId, threadRootSeq);
     this.#watch([...this.#watched, key]);
-    return () => this.#watch(this.#watched.filter((one) => one !== key));
+    return () => {
+      this.#watch(this.#watched.filter((one) => one !== key));
+      const mark = this.#marks.get(key);
+      if (mark !== undefined) this.#tellWhenDue(mark);
+    };
   }
 
   /** Clears unread counts for what the user has seen. Returns `room` itself if none change. */
@@ -119,11 +144,37 @@ export class ReadMarks extends Store {
   }
 
   override close(): void {
-    for (const { timer } of this.#marks.values()) clearTimeout(timer);
+    for (const { timer, delay } of this.#marks.values()) {
+      clearTimeout(timer);
+      clearTimeout(delay);
+    }
     this.#marks.clear();
   }
 
+  #tellWhenDue(mark: Mark): void {
+    if (mark.timer !== undefined || mark.wanted <= mark.told) return;
+    const delayMsMax = this.#delayMsMaxOf(mark);
+    if (delayMsMax === 0) {
+      void this.#tell(mark);
+      return;
+    }
+    mark.delay ??= setTimeout(() => {
+      mark.delay = undefined;
+      if (mark.wanted > mark.told) void this.#tell(mark);
+    }, Math.random() * delayMsMax);
+  }
+
+  #delayMsMaxOf({ roomId, threadRootSeq, urgentSeq }: Mark): number {
+    if (threadRootSeq > 0 || !this.#watched.includes(keyOf(roomId, 0))) return 0;
+    const room = this.#rooms.getSnapshot().rooms.find(({ id }) => id === roomId);
+    if (room === undefined || room.memberCount < LARGE_ROOM_MEMBERS) return 0;
+    if (urgentSeq > room.readSeq) return 0;
+    return Math.min(room.memberCount * DELAY_MS_PER_MEMBER, DELAY_MS_MAX);
+  }
+
   #tell(mark: Mark): Promise<void> {
+    clearTimeout(mark.delay);
+    mark.delay = undefined;
     const { roomId, threadRootSeq, wanted: seq } = mark;
     mark.asked = seq;
     const askedAtMs = performance.now();
@@ -149,7 +200,7 @@ export class ReadMarks extends Store {
     if (this.#marks.get(keyOf(mark.roomId, mark.threadRootSeq)) !== mark) return;
     mark.timer = setTimeout(() => {
       mark.timer = undefined;
-      if (mark.wanted > mark.told) void this.#tell(mark);
+      this.#tellWhenDue(mark);
     }, ms);
   }
 }

@@ -1,5 +1,6 @@
 // The chat as clients meet it, on one node: unary calls, sessions and event streams over one table
 // of operations, and the fan-out of what was applied. Transports turn it into gRPC and WebSocket.
+
 import {
   type AuditEntry,
   BotScope,
@@ -18,6 +19,7 @@ import { unauthenticated } from "../checks.ts";
 import { checkScope } from "../grants.ts";
 import { AppLinks } from "./app-links.ts";
 import { Authentication } from "./authentication.ts";
+import { withAuthor } from "./authors.ts";
 import { BotGateway } from "./bot-gateway.ts";
 import type { CallContext, ServiceParts } from "./context.ts";
 import { Dispatcher } from "./dispatcher.ts";
@@ -79,7 +81,9 @@ export class ChatService {
     this.#failedSignIns = new FailedSignIns(parts);
     this.#reads = new Reads(parts);
     this.#writes = new Writes(parts);
-    this.#fanOut = new FanOut(replica, clock, parts.fanOutLimits);
+    this.#fanOut = new FanOut(replica, clock, parts.fanOutLimits, (roomId, event) =>
+      withAuthor(this.#dispatcher, roomId, event),
+    );
     const authentication = new Authentication(replica, clock, parts.sha256, this.#renewals);
     this.#apps = new AppLinks({ ...parts, authentication, fanOut: this.#fanOut });
     this.#dispatcher = new Dispatcher({

@@ -55,17 +55,21 @@ export interface LiveSubscriber {
   readonly accountId: number;
   /** It has everything up to here already; deliveries at or below are not for it. */
   readonly liveAfter: number;
-  readonly outlet: Pick<Outlet, "event" | "notify" | "ephemeral">;
+  readonly outlet: Pick<Outlet, "event" | "notify" | "ephemeral" | "shows">;
   /** Whether it has not asked for events of this kind. */
   skips?(event: Uint8Array): boolean;
   /** The log jumped (a snapshot was installed): it must catch up from where it is. */
   fallBack(): void;
 }
 
+type RoomAudience = Extract<Audience, { kind: "room" }>;
+type WithAuthor = (roomId: number, event: SharedEvent) => SharedEvent;
+
 export class FanOut implements AppliedListener {
   readonly limits: FanOutLimits;
   readonly #replica: Pick<Replica, "accessCache" | "appliedRevision">;
   readonly #clock: Clock;
+  readonly #withAuthor: WithAuthor;
   readonly #live = new Set<LiveSubscriber>();
   readonly #byAccount = new SetMap<LiveSubscriber>();
   /** For each room the accounts with a live subscriber here, as of #dispatched. */
@@ -86,10 +90,12 @@ export class FanOut implements AppliedListener {
     replica: Pick<Replica, "accessCache" | "appliedRevision">,
     clock: Clock,
     limits: FanOutLimits = DEFAULT_FAN_OUT_LIMITS,
+    withAuthor: WithAuthor = (_, event) => event,
   ) {
     this.#replica = replica;
     this.#clock = clock;
     this.limits = limits;
+    this.#withAuthor = withAuthor;
   }
 
   get liveCount(): number {
@@ -238,20 +244,31 @@ export class FanOut implements AppliedListener {
         }
         return;
       case "account": {
-        const isForFew = this.#byAccount.of(audience.accountId).size <= FEW_MAX;
-        this.#dispatchTo(audience.accountId, revision, event, isForFew);
+        const subscribers = this.#byAccount.of(audience.accountId);
+        const isForFew = subscribers.size <= FEW_MAX;
+        for (const subscriber of subscribers) deliverTo(subscriber, revision, event, isForFew);
         return;
       }
-      case "room": {
-        const accountIds = this.#roomAccounts.of(audience.roomId);
-        const isForFew = this.#areFew(accountIds);
-        for (const accountId of accountIds) {
-          if (accountId === audience.exceptAccountId) continue;
-          if (audience.ofSeq > 0 && !isShown(this.#replica.accessCache, audience, accountId))
-            continue;
-          this.#dispatchTo(accountId, revision, event, isForFew);
-        }
-        return;
+      case "room":
+        this.#dispatchToRoom(audience, revision, event);
+    }
+  }
+
+  #dispatchToRoom(audience: RoomAudience, revision: number, event: SharedEvent): void {
+    const { accessCache } = this.#replica;
+    const { roomId } = audience;
+    const accountIds = this.#roomAccounts.of(roomId);
+    const isForFew = this.#areFew(accountIds);
+    let withAuthor: SharedEvent | undefined;
+    for (const accountId of accountIds) {
+      if (accountId === audience.exceptAccountId) continue;
+      if (audience.ofSeq > 0 && !isShown(accessCache, audience, accountId)) continue;
+      for (const subscriber of this.#byAccount.of(accountId)) {
+        // A bot needs a scope of its own to learn of people.
+        if (subscriber.outlet.shows?.(roomId) && !accessCache.account(accountId)?.bot) {
+          withAuthor ??= this.#withAuthor(roomId, event);
+          deliverTo(subscriber, revision, withAuthor, isForFew);
+        } else deliverTo(subscriber, revision, event, isForFew);
       }
     }
   }
@@ -263,12 +280,6 @@ export class FanOut implements AppliedListener {
       if (subscribers > FEW_MAX) return false;
     }
     return true;
-  }
-
-  #dispatchTo(accountId: number, revision: number, event: SharedEvent, isForFew: boolean): void {
-    for (const subscriber of this.#byAccount.of(accountId)) {
-      deliverTo(subscriber, revision, event, isForFew);
-    }
   }
 
   #follow(change: AccessChange): void {
@@ -347,7 +358,7 @@ function deliverTo(
 /** Whether a member sees the message that the event is about; as of now, as History shows it. */
 function isShown(
   accessCache: AccessCache,
-  { roomId, ofSeq }: Extract<Audience, { kind: "room" }>,
+  { roomId, ofSeq }: RoomAudience,
   accountId: number,
 ): boolean {
   const member = accessCache.membership(roomId, accountId);

@@ -6,6 +6,11 @@ import type { SessionRegistry } from "./session-registry.ts";
 export const HELD_MS_MAX = 250;
 /** Clients pause for longer after a slow answer, so an overloaded node gets fewer marks. */
 const OVERLOADED_HELD_MS_MAX = 2_000;
+/** A send queues behind the marks before it, so a large batch is proposed in slices. */
+export const SLICE_SESSIONS = 32;
+export const SLICE_EVERY_MS = 25;
+/** Beyond so many slices they grow, since a mark must come before its message is pushed. */
+const SLICES_MAX = 24;
 
 type Load = Pick<SessionRegistry, "isOverloaded" | "takeoverMs">;
 
@@ -36,8 +41,14 @@ export class MarkBatches {
         : HELD_MS_MAX;
     this.#timer = this.#clock.after(heldMs - (this.#clock.wallMs() % heldMs), () => {
       this.#timer = undefined;
-      for (const one of this.#holders) one.releaseMarks();
+      const batch = [...this.#holders];
       this.#holders.clear();
+      this.#release(batch, Math.max(SLICE_SESSIONS, Math.ceil(batch.length / SLICES_MAX)));
     });
+  }
+
+  #release(batch: MarkHolder[], sliceSize: number): void {
+    for (const holder of batch.splice(0, sliceSize)) holder.releaseMarks();
+    if (batch.length > 0) this.#clock.after(SLICE_EVERY_MS, () => this.#release(batch, sliceSize));
   }
 }

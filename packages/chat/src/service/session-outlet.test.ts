@@ -3,7 +3,7 @@ import { VirtualClock } from "@parley/sim";
 import { expect, test, vi } from "vitest";
 import { type TestClient, World } from "../../test/support/server-world.ts";
 import { FlushScheduler, PAUSE_MS_MAX } from "./flush-scheduler.ts";
-import { HELD_MS_MAX } from "./mark-batches.ts";
+import { HELD_MS_MAX, SLICE_EVERY_MS, SLICE_SESSIONS } from "./mark-batches.ts";
 import { SessionRegistry } from "./session-registry.ts";
 
 const visibility = RoomVisibility.ROOM_VISIBILITY_PUBLIC;
@@ -189,6 +189,46 @@ test("read marks are proposed together, before their session's next write, and a
   dan?.end();
   expect(await proposed(10)).toEqual(["markRead"]);
   expect(await proposed(HELD_MS_MAX)).toEqual(["markRead", "markRead"]);
+});
+
+test("in a room whose members are not all loaded, those who show it get each author", async () => {
+  const { world, newRoom, arrive, say, forget } = await office();
+  const roomId = await newRoom("all");
+  const clients = [
+    await arrive([roomId], { roomIds: [roomId] }),
+    await arrive([roomId], {}),
+    await arrive([roomId]),
+  ];
+  const join = async (username: string) =>
+    world.call("joinRoom", { roomId }, (await world.register(username)).token);
+  const authorsOfNext = async () => {
+    await forget(...clients);
+    await say(roomId);
+    await world.clock.advance(PAUSE_MS_MAX);
+    return clients.flatMap(({ events }) => events.map(({ author }) => author?.username));
+  };
+  for (let members = 4; members < LIMITS.peopleMax; members += 1) await join(`away${members}`);
+  expect(await authorsOfNext()).toEqual([undefined, undefined, undefined]);
+  await join("last");
+  expect(await authorsOfNext()).toEqual(["owner", undefined, undefined]);
+});
+
+test("a send waits behind one slice of a crowd's read marks, and all of them follow", async () => {
+  const { world, newRoom, arrive, say } = await office();
+  const roomId = await newRoom("all");
+  const writer = await arrive([roomId], {});
+  const readers = [];
+  while (readers.length < 3 * SLICE_SESSIONS) readers.push(await arrive([roomId], {}));
+  await say(roomId);
+  await world.clock.advance(HELD_MS_MAX - (world.clock.wallMs() % HELD_MS_MAX));
+  world.log.proposed.length = 0;
+  for (const one of readers) one.frame({ requests: [one.request("markRead", { roomId, seq: 1 })] });
+  await world.clock.advance(HELD_MS_MAX + 1);
+  writer.frame({ requests: [writer.request("send", helloIn(roomId))] });
+  await world.clock.advance(3 * SLICE_EVERY_MS);
+  const proposed = world.log.proposed.map(({ op }) => op?.$case);
+  expect(proposed.indexOf("send")).toBe(SLICE_SESSIONS);
+  expect(proposed).toHaveLength(readers.length + 1);
 });
 
 test.each([

@@ -59,6 +59,10 @@ export class SessionOutlet implements Outlet, PresenceWatcher {
     this.#focus = focus;
   }
 
+  shows(roomId: number): boolean {
+    return this.#focus?.roomIds.includes(roomId) === true;
+  }
+
   event(revision: number, event: SharedEvent, isForFew = false): void {
     if (this.#session.hasEnded) return;
     this.#writer.event(revision, event);

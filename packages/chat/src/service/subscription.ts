@@ -26,6 +26,8 @@ export interface Outlet {
   notify(kind: "typist" | "receipts", roomId: number, field: Uint8Array): void;
   /** An `ephemeralField`. A stream of events has no place for it. */
   ephemeral?(field: Uint8Array): void;
+  /** Whether the client has said that it shows this room. */
+  shows?(roomId: number): boolean;
   /** It has caught up. */
   live(accountId: number): void;
   /** Writes what was gathered, then the subscription's position. */

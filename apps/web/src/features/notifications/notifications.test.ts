@@ -24,6 +24,7 @@ let shown: { readonly by: string; readonly title: string; readonly options: Noti
 let opened: string[];
 let pageIsSeen = false;
 const container = new EventTarget();
+const expedite = vi.fn();
 let stop = () => {};
 
 function setUp(choice: string, worker: "active" | "none"): void {
@@ -45,6 +46,7 @@ function setUp(choice: string, worker: "active" | "none"): void {
     accountId: ME,
     scope: "c:1",
     client: { state: { clockOffsetMs: 0, pages: [] }, stateVersion: 21, onState: () => () => {} },
+    reads: { expedite },
     people: { lookUp: async () => "" },
     blocked: { getSnapshot: () => new Set([BLOCKED]) },
     sync: {
@@ -62,6 +64,7 @@ function setUp(choice: string, worker: "active" | "none"): void {
 beforeEach(() => {
   vi.useFakeTimers();
   listeners = [];
+  expedite.mockClear();
   shown = [];
   opened = [];
   pageIsSeen = false;
@@ -114,6 +117,13 @@ test("the worker shows who wrote where, and leads to the message", async () => {
   container.dispatchEvent(new MessageEvent("message", { data: { open: "/r/1/7" } }));
   container.dispatchEvent(new MessageEvent("message", { data: { open: 7 } }));
   expect(opened).toEqual(["/r/1/7"]);
+});
+
+test("a silenced device still marks at once what the other devices would announce", async () => {
+  setUp("none", "active");
+  await comes({});
+  await comes({ seq: 8, mentions: [ME] });
+  expect(expedite.mock.calls).toEqual([[1, 8]]);
 });
 
 test("without a worker the page shows it; where it may not either, nothing breaks", async () => {

@@ -36,9 +36,12 @@ export function notifyOf(chat: Chat): () => void {
         nowMs: serverNowMs(chat),
         blockedIds: chat.blocked.getSnapshot(),
       });
+    const message = occasion.kind === "message" ? occasion.message : undefined;
+    // Other devices may announce it, even if this one is silenced.
+    if (message?.threadRootSeq === 0 && whyWith("mentions") !== undefined)
+      chat.reads.expedite(roomId, message.seq);
     const why = quietUntil.getSnapshot() === 0 ? whyWith(notifyChoice()) : undefined;
     if (room === undefined || why === undefined) return;
-    const message = occasion.kind === "message" ? occasion.message : undefined;
     const route = { roomId, seq: message?.seq ?? 0, thread: message?.threadRootSeq ?? 0 };
     const name = plainName((await chat.people.lookUp(actorId)) || (message?.author ?? ""));
     await announcer.announce({

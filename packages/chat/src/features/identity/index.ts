@@ -60,6 +60,7 @@ export {
 export { setActiveBy } from "./manage-accounts.ts";
 export { createPerson, noteOrigin, ORIGINS, originOf, Source } from "./origins.ts";
 export { saveWithLink } from "./passwords.ts";
+export { viewOfCachedAccount } from "./people.ts";
 export { roomPreferenceEvent } from "./preferences.ts";
 export { checkLanguage, profileOf } from "./profile.ts";
 export { factorsAfter } from "./resealing.ts";

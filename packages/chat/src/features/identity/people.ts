@@ -29,7 +29,7 @@ const getPeople = served("getPeople", async (node, request, caller, { accountId,
   const rest = encode(GetPeopleResponse, {
     members: [],
     accounts: known(new Set(accountIds.filter((id) => accessCache.knows(accountId, id)))).map(
-      (account) => viewOf(node, account),
+      (account) => viewOfCachedAccount(node, account),
     ),
     revision: accessCache.appliedIndex,
     staleMs: node.staleMs(),
@@ -44,7 +44,7 @@ function memberField(node: AskedNode, account: AccountChange): Uint8Array {
   const isOnline = node.isOnline(account.accountId);
   const kept = encoded.get(account);
   if (kept?.isOnline === isOnline) return kept.field;
-  const view = encode(Account, viewOf(node, account));
+  const view = encode(Account, viewOfCachedAccount(node, account));
   // A copy, since a piece of a shared buffer would keep all of it alive.
   const field = lengthDelimitedField(GetPeopleResponseFields.members, view).slice();
   // A status ends by the clock.
@@ -52,7 +52,7 @@ function memberField(node: AskedNode, account: AccountChange): Uint8Array {
   return field;
 }
 
-function viewOf(node: AskedNode, account: AccountChange): Account {
+export function viewOfCachedAccount(node: AskedNode, account: AccountChange): Account {
   const gone = account.deleted && {
     username: DELETED_ACCOUNT_NAME,
     displayName: DELETED_ACCOUNT_NAME,

@@ -45,6 +45,14 @@ test("who is in the open room is known by the name that they have chosen, and an
   expect([people.nameOf(1), people.of(7).length, changes]).toEqual(["Ada L.", 1, 2]);
 });
 
+test("an author who came with the message is not asked for", async () => {
+  const { people, asked } = peopleOf();
+  const author = { id: 9, displayName: "Ada" } as Account;
+  people.apply({ revision: 5, event: { $case: "message", value: {} as Message }, author });
+  expect(await people.lookUp(9)).toBe("Ada");
+  expect(asked).toEqual([]);
+});
+
 test("an answer about a room that was left meanwhile is nothing any more", async () => {
   const { people, asked } = peopleOf();
   people.load(7);

@@ -67,7 +67,8 @@ export class People extends View {
     this.changed();
   }
 
-  apply({ event }: Event): void {
+  apply({ event, author }: Event): void {
+    this.add(author);
     if (event?.$case !== "accountChanged") return;
     setNewest(this.#told, event.value.id, event.value, TOLD_MAX);
     setNewest(this.#known, event.value.id, event.value, KNOWN_MAX);
