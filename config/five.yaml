@@ -21,8 +21,9 @@ timing:
   # The leader's heartbeat.
   heartbeat_ms: 50
   # A node starts an election after hearing nothing from a leader for one to two times this long, or
-  # much sooner if the leader's process or machine is gone.
-  election_ms: 1000
+  # much sooner if the leader's process or machine is gone. Unless it is set, it is 1000 plus six
+  # round trips to the farthest voter.
+  # election_ms: 1000
 
 limits:
   # Open connections per port. Peers, operators and health checks get through even above this.

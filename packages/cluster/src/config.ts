@@ -17,7 +17,9 @@ export const CLUSTER_TUNING = {
   heartbeatTicks: 5,
   /** Randomised up to twice this. A leader that is gone is replaced sooner: see leadership/. */
   electionTicks: 100,
-  /** The longest pause between a death notice and the campaign (P7). */
+  /** An operator has set it, so it does not grow with the round trip. */
+  isElectionTimeoutFixed: false,
+  /** The longest pause between a death notice and the campaign, on a LAN (P7). */
   deathNoticeDelayMsMax: 50,
   pendingReadsMax: 4_096,
   /** Entries kept in memory for followers. Older ones are read from disk. */
@@ -81,9 +83,15 @@ export function knownNodes({ nodes, knownPeers = [] }: ClusterConfig): Configure
 }
 
 /** What a joining server is told. With its own timing it might campaign between two heartbeats. */
-export function settingsOf(tuning: ClusterTuning): ClusterSettings {
-  const { tickMs, heartbeatTicks, electionTicks, autopilotDeadMs, autopilotVotersMin } = tuning;
-  return { tickMs, heartbeatTicks, electionTicks, autopilotDeadMs, autopilotVotersMin };
+export function settingsOf(tuning: ClusterTuning): Pick<ClusterTuning, keyof ClusterSettings> {
+  return {
+    tickMs: tuning.tickMs,
+    heartbeatTicks: tuning.heartbeatTicks,
+    electionTicks: tuning.electionTicks,
+    isElectionTimeoutFixed: tuning.isElectionTimeoutFixed,
+    autopilotDeadMs: tuning.autopilotDeadMs,
+    autopilotVotersMin: tuning.autopilotVotersMin,
+  };
 }
 
 export const INHERITABLE_SECTIONS = ["timing", "autopilot"] as const;
@@ -93,17 +101,30 @@ export type InheritableSection = (typeof INHERITABLE_SECTIONS)[number];
 export function inheritedSettings(
   told: ClusterSettings | undefined,
   sections: readonly InheritableSection[] = [],
-): Partial<ClusterSettings> {
+): Partial<ClusterTuning> {
   if (told === undefined) return {};
   const { autopilotDeadMs, autopilotVotersMin, ...timing } = told;
+  // Releases before 0.5.0 don't say, but only an operator changes the default.
+  const isElectionTimeoutFixed =
+    told.isElectionTimeoutFixed ??
+    told.electionTicks * told.tickMs !== electionMsOf(CLUSTER_TUNING);
   return {
-    ...(sections.includes("timing") && timing),
+    ...(sections.includes("timing") && { ...timing, isElectionTimeoutFixed }),
     ...(sections.includes("autopilot") && { autopilotDeadMs, autopilotVotersMin }),
   };
 }
 
 export function electionMsOf({ electionTicks, tickMs }: ClusterTuning): number {
   return electionTicks * tickMs;
+}
+
+/** A deadline between peers grows by so many round trips: TCP can resend a packet twice in them. */
+export const RESEND_ROUND_TRIPS = 6;
+
+/** The election timeout among voters that are this far apart. */
+export function electionTicksAt(tuning: ClusterTuning, roundTripMs: number): number {
+  if (tuning.isElectionTimeoutFixed) return tuning.electionTicks;
+  return tuning.electionTicks + Math.floor((RESEND_ROUND_TRIPS * roundTripMs) / tuning.tickMs);
 }
 
 /** How often a node checks on its peers and requests: each heartbeat, within bounds. */

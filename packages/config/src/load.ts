@@ -244,6 +244,7 @@ function tuningOf(file: ConfigFile, source: Source): NodeTuning {
     tickMs,
     heartbeatTicks,
     electionTicks,
+    isElectionTimeoutFixed: Boolean(timing.election_ms),
     pendingWritesMax: limits.pending_writes_max ?? base.pendingWritesMax,
     pendingReadsMax: limits.pending_reads_max ?? base.pendingReadsMax,
     logCacheBytesMax: limits.log_cache_bytes_max ?? base.logCacheBytesMax,

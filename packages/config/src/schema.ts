@@ -248,7 +248,7 @@ const peerEntries = {
     election_ms: about(
       milliseconds(1, 60_000),
       "A silent leader is replaced after one to two of these. It must be at least three heartbeats.",
-      TUNING.electionTicks * TUNING.tickMs,
+      `${TUNING.electionTicks * TUNING.tickMs} plus six round trips to the farthest voter`,
     ),
   }),
   autopilot: optionalSection({

@@ -201,6 +201,8 @@ export interface RawNodeApi {
 
   /** One unit of the logical clock has passed. */
   tick(): void;
+  /** Replaces the configured `electionTick`. Not with lease-based reads. */
+  setElectionTick(ticks: number): void;
   /** A message has arrived from a peer or a storage thread. */
   step(message: Message): StepResult;
   /** Start an election now (a pre-election, with `preVote`). */
@@ -221,6 +223,8 @@ export interface RawNodeApi {
   advance(): void;
   /** Resumes replication once entries that were "unavailable" have been loaded. */
   retryAppends(): void;
+  /** A new leader sends its first proposals, without awaiting the answers to its no-op. */
+  repeatProbes(): void;
   /** The last message to `id` may be lost. */
   reportUnreachable(id: NodeId): void;
   /** That member's disk has lost entries, so the leader must find out again what it has. */
@@ -237,7 +241,7 @@ export interface RawNodeApi {
   transferLeader(to: NodeId): void;
   /** Forget the leader but keep the term, and grant votes at once. */
   forgetLeader(): void;
-  /** For when the application sees the loss of a majority before check-quorum does. */
+  /** A leader that has lost its majority, or a pre-candidate with a better rival, gives up. */
   stepDown(): void;
   /** Ask for a read index; it comes back in `Ready.readStates` with this context, or never. */
   readIndex(context: Uint8Array): ReadIndexResult;

@@ -24,7 +24,7 @@ import { step, tick } from "./raft.ts";
 import { requestRead } from "./reads.ts";
 import type { Told } from "./ready.ts";
 import { acceptReady, hasReady, makeReady } from "./ready.ts";
-import { committedInOwnTerm, retryAppends } from "./replication.ts";
+import { committedInOwnTerm, repeatProbes, retryAppends } from "./replication.ts";
 import { becomeFollower } from "./roles.ts";
 import { snapshotSent } from "./snapshots.ts";
 import { hex, RaftState } from "./state.ts";
@@ -121,6 +121,10 @@ export class RawNode implements RawNodeApi {
     tick(this.#r);
   }
 
+  setElectionTick(ticks: number): void {
+    this.#r.setElectionTick(ticks);
+  }
+
   step(message: Message): StepResult {
     const r = this.#r;
     if (!isLocalThread(message.from)) {
@@ -202,6 +206,10 @@ export class RawNode implements RawNodeApi {
     retryAppends(this.#r);
   }
 
+  repeatProbes(): void {
+    repeatProbes(this.#r);
+  }
+
   reportUnreachable(id: NodeId): void {
     memberUnreachable(this.#r, id);
   }
@@ -234,7 +242,8 @@ export class RawNode implements RawNodeApi {
 
   stepDown(): void {
     const r = this.#r;
-    if (r.state === "StateLeader") becomeFollower(r, r.term, NONE);
+    if (r.state === "StateLeader" || r.state === "StatePreCandidate")
+      becomeFollower(r, r.term, NONE);
   }
 
   readIndex(context: Uint8Array): ReadIndexResult {

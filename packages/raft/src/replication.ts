@@ -52,6 +52,16 @@ export function retryAppends(r: RaftState): void {
   }
 }
 
+/** Sends each probe again, if entries have followed this term's no-op. */
+export function repeatProbes(r: RaftState): void {
+  if (r.state !== "StateLeader" || r.log.lastIndex() === r.termStart) return;
+  for (const [id, progress] of r.tracker.progress) {
+    if (progress.state !== "StateProbe") continue;
+    progress.paused = false;
+    sendAppend(r, id, false);
+  }
+}
+
 /** Sends everyone what they lack, or at least the commit index. */
 export function broadcastAppend(r: RaftState): void {
   for (const id of r.tracker.progress.keys()) {

@@ -95,7 +95,8 @@ export function settingsOf(config: RaftConfig): Settings {
 export type Outgoing = Partial<Message> & { readonly type: MessageType; readonly to: NodeId };
 
 export class RaftState {
-  readonly settings: Settings;
+  /** Only `electionTick` ever changes. */
+  settings: Settings;
   readonly id: NodeId;
   readonly logger: Logger;
   readonly log: RaftLog;
@@ -242,6 +243,16 @@ export class RaftState {
     const { electionTick, random } = this.settings;
     const patience = this.isWitness(this.id) ? electionTick : 0;
     this.randomizedElectionTimeout = electionTick + patience + random(electionTick);
+  }
+
+  /** The timeout that is running keeps its place in the range from which it was picked. */
+  setElectionTick(electionTick: number): void {
+    const { settings } = this;
+    if (electionTick === settings.electionTick) return;
+    assert(electionTick > settings.heartbeatTick, "election tick must exceed heartbeat tick");
+    assert(settings.readOnly === "safe", "lease-based reads need a fixed election tick");
+    this.randomizedElectionTimeout *= electionTick / settings.electionTick;
+    this.settings = { ...settings, electionTick };
   }
 
   /** Whether that member votes and keeps the log, but has no state; see `witness.ts`. */

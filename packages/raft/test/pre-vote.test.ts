@@ -58,6 +58,23 @@ describe("a pre-election", () => {
     expect(world.node(3).status()).toMatchObject({ term: 2, vote: 1 });
   });
 
+  it("that is given up counts no more answers", () => {
+    const world = new World(three);
+    world.node(1).campaign();
+    world.node(1).stepDown();
+    world.settle();
+    expect(world.node(1)).toMatchObject({ state: "StateFollower", term: 0 });
+  });
+
+  it("waits for an election timeout that has grown meanwhile", () => {
+    const node = new World(three).node(1);
+    node.setElectionTick(1_000);
+    for (let i = 0; i < 999; i++) node.tick();
+    expect(node.state).toBe("StateFollower");
+    for (let i = 0; i < 1_000; i++) node.tick();
+    expect(node.state).toBe("StatePreCandidate");
+  });
+
   it("that is tried again counts only new answers", () => {
     const world = new World({ size: 5, voters: [1, 2, 3, 4, 5], config: { preVote: true } });
     const granted = { type: "MsgPreVoteResp", to: 1, term: 1 } as const;
@@ -137,4 +154,17 @@ describe("a member in a later term than the leader", () => {
     for (let i = 0; i < 10 && world.leaders().length === 0; i++) world.elect(1);
     expect(world.node(3).lead).toBe(world.leaders()[0]);
   });
+});
+
+it("a new leader can send its first proposal before its no-op is acknowledged", () => {
+  const world = new World(three);
+  world.reaches = () => world.node(1).state !== "StateLeader";
+  world.elect(1);
+  world.reaches = () => true;
+  world.propose(1, "a");
+  world.settle();
+  expect(world.node(1).commit).toBeLessThan(world.node(1).lastIndex);
+  world.node(1).repeatProbes();
+  world.settle();
+  expect(world.node(1).commit).toBe(world.node(1).lastIndex);
 });

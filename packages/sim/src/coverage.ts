@@ -3,6 +3,8 @@
 
 export const COVERAGE = [
   "elections",
+  "failovers-in-one-term",
+  "leaders-moved-nearer",
   "leader-changes",
   "operations",
   "acknowledged-sends",

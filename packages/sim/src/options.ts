@@ -15,6 +15,7 @@ import type { ClockOptions } from "./world/clock.ts";
 import type { DiskOptions } from "./world/log-disk.ts";
 import type { NetworkOptions } from "./world/network.ts";
 import { Prng } from "./world/prng.ts";
+import { drawRegions } from "./world/regions.ts";
 
 /** The state version of 0.2.0, the oldest release that runs beside this one. */
 export const OLDEST_PEER_VERSION = 21;
@@ -110,10 +111,13 @@ export interface WorldOptions extends Density {
   readonly hasLeavers?: boolean;
   /** Whether the seed also lives through restores, in a world of their own, or only that. */
   readonly restores: "none" | "also" | "only";
+  /** The same for the world that counts elections. */
+  readonly elections: "none" | "also" | "only";
 }
 
 /** Changes of what a seed derives. */
-export type WorldOverride = Partial<Omit<WorldOptions, "tuning">> & {
+export type WorldOverride = Partial<Omit<WorldOptions, "tuning" | "network">> & {
+  readonly network?: Partial<NetworkOptions>;
   readonly tuning?: Partial<NodeTuning>;
 };
 
@@ -184,6 +188,7 @@ export function optionsOf(seed: number, sparse = isSparse(seed)): WorldOptions {
       backlogBytesMax: random.pick([1024 * 1024, 16 * 1024 * 1024]),
       dialTimeoutUs: random.between(1_000_000, 4_000_000),
       keepaliveUs: random.between(2_000_000, 12_000_000),
+      regions: seed % 4 === 1 ? drawRegions(new Prng(seed).branch("regions")) : undefined,
     },
     datagrams: random.chance(0.25)
       ? {
@@ -239,6 +244,7 @@ export function optionsOf(seed: number, sparse = isSparse(seed)): WorldOptions {
     hasJobs: seed % 5 < 2,
     hasRecords: seed % 7 > 4,
     restores: seed % 4 === 2 ? "also" : "none",
+    elections: seed % 4 === 1 || seed % 16 === 0 ? "also" : "none",
   };
 }
 

@@ -13,6 +13,7 @@ import { Epochs, type Expected } from "./checkers/cluster/epochs.ts";
 import type { Win } from "./checkers/cluster/records.ts";
 import { History } from "./history.ts";
 import { Server, type ServerEvents } from "./server.ts";
+import { failureEvents, foundersOf, uuidAt } from "./small-world.ts";
 import { Claimers } from "./workload/claimers.ts";
 import { Visitor } from "./workload/visitor.ts";
 import { EPOCH_MS } from "./world/clock.ts";
@@ -53,12 +54,7 @@ export class Restores {
     const clock = { driftPpmMax: 500, wallSkewMsMax: 50 };
     const options = { ...world.options, clock, upgradeAfterUs: undefined };
     const network = new Network(scheduler, random.branch("network"), options.network);
-    const nodes = Array.from({ length: options.nodes }, (_, at) => ({
-      id: at + 1,
-      address: `n${at + 1}:7001`,
-      httpAddress: "",
-      isWitness: at >= options.nodes - options.witnesses,
-    }));
+    const nodes = foundersOf(options);
     this.#world = world;
     this.#random = random;
     this.#checker = new Epochs(report);
@@ -226,11 +222,7 @@ export class Restores {
   }
 
   #uuid(): string {
-    const time = Math.floor(START_MS + this.#scheduler.nowUs / 1_000)
-      .toString(16)
-      .padStart(12, "0");
-    const tail = `${this.#names++}`.padStart(12, "0");
-    return `${time.slice(0, 8)}-${time.slice(8)}-7000-8000-${tail}`;
+    return uuidAt(START_MS + this.#scheduler.nowUs / 1_000, this.#names++);
   }
 
   /** Stands for any job that somebody adds without a thought for trials. */
@@ -241,22 +233,11 @@ export class Restores {
   }
 
   #events(): ServerEvents {
-    const fails = (detail: string) =>
-      this.#world.report({ property: "no node fails by itself", detail });
     return {
+      ...failureEvents(this.#world.report),
       onApplied: (_node, { appliedIndex }, _entries, hash) =>
         this.#checker.applied(appliedIndex, hash),
       onAdopted: (raftId) => this.#adopted(raftId),
-      onLogBroken: fails,
-      onDiverged: (id, { found }) => fails(`n${id} has diverged: ${found}`),
-      onFailed: (id, error) => fails(`n${id}: ${error}`),
-      committedTerm: () => 0,
-      onLogWrite() {},
-      onMembership() {},
-      onReopened() {},
-      onInstalled() {},
-      onLogInstalled() {},
-      onDied() {},
     };
   }
 }

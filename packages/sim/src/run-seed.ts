@@ -21,7 +21,8 @@ export async function runSeed(seed: number, run: RunOptions = {}): Promise<SeedR
   const cpuBegun = process.cpuUsage();
   const options = optionsOf(seed, run.override?.isSparse);
   const tuning = { ...options.tuning, ...run.override?.tuning };
-  const world = new World({ ...options, ...run.override, tuning }, run.onTrace);
+  const network = { ...options.network, ...run.override?.network };
+  const world = new World({ ...options, ...run.override, tuning, network }, run.onTrace);
   const onRejection = (error: unknown): void => {
     const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
     world.report({ property: "no unhandled rejection", detail });

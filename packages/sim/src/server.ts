@@ -65,6 +65,8 @@ export interface ServerWorld {
   readonly options: WorldOptions;
   readonly random: Prng;
   readonly events: ServerEvents;
+  /** Left out: a random one. */
+  readonly priority?: number;
   /** For each new process. */
   jobs(): readonly JobFactory[];
   sealingText?(): string;
@@ -175,7 +177,7 @@ export class Server {
     this.stateVersion =
       options.upgradeAfterUs === undefined ? STATE_VERSION : options.olderStateVersion;
     network.addMachine(this.name);
-    this.#priority = random.branch("priority").pick([0, 0, 0, 10, 20]);
+    this.#priority = world.priority ?? random.branch("priority").pick([0, 0, 0, 10, 20]);
     this.clock = new MachineClock(scheduler, random.branch("clock"), options.clock);
     this.logDisk = new LogDisk(this.name, scheduler, random.branch("disk"), options.logDisk, {
       onWrite: (write) => {

@@ -12,6 +12,7 @@ import { Checkers } from "./checkers.ts";
 import { ClientHost } from "./client-host.ts";
 import { Coverage } from "./coverage.ts";
 import { Disks } from "./disks.ts";
+import { Elections } from "./elections.ts";
 import { Ending } from "./ending.ts";
 import { Nemesis } from "./faults/nemesis.ts";
 import { canGoOnAlone } from "./faults/quorum.ts";
@@ -244,8 +245,9 @@ export class World {
   async run(): Promise<WorldResult> {
     const { scheduler, options } = this;
     try {
-      if (options.restores !== "only") await this.#live();
+      if (options.restores !== "only" && options.elections !== "only") await this.#live();
       if (options.restores !== "none" && !this.isOver) await new Restores(this).run();
+      if (options.elections !== "none" && !this.isOver) await new Elections(this).run();
     } catch (error) {
       const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
       this.report({ property: "no exception", detail });

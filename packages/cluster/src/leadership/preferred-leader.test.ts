@@ -1,4 +1,4 @@
-import { messageOf, NodeReport } from "@parley/protocol";
+import { messageOf, NodeReport, RolloutReport } from "@parley/protocol";
 import { expect, test } from "vitest";
 import { fakeNode } from "../../test/support/fake-node.ts";
 import { PeerLiveness } from "../peers/peer-liveness.ts";
@@ -10,7 +10,7 @@ const THIRD = 3;
 const TICK_MS = 50;
 
 /** A leader whose log the preferred server has, and hears of it all the time. */
-function leader() {
+function leader(roundTripMs = 0) {
   let nowMs = 0;
   const clock = { monotonicMs: () => nowMs, wallMs: () => nowMs, after: () => ({ cancel() {} }) };
   const liveness = new PeerLiveness(clock, 1_000);
@@ -24,7 +24,12 @@ function leader() {
     status: () => ({ commit: 9, lastIndex: 9, progress: new Map([[PREFERRED, { match: 9 }]]) }),
   };
   const membership = { voters: [SELF, PREFERRED, THIRD], votersOutgoing: [] };
-  const members = { raftId: SELF, membership, isWitness: () => false };
+  const servers = () => membership.voters.map((id) => ({ nodeId: id, raftId: id }));
+  const members = { raftId: SELF, membership, servers, nodeIdOf: Number, isWitness: () => false };
+  const roundTrips = {
+    farthestMs: roundTripMs,
+    report: () => [PREFERRED, THIRD].map((peerId) => ({ peerId, durationUs: roundTripMs * 1_000 })),
+  };
   const handedOver: number[] = [];
   const leadership = {
     handOver: () => handedOver.push(nowMs) > 0,
@@ -32,13 +37,19 @@ function leader() {
   const clocksOff = new Set<number>();
   const clocks = { ...clock, differs: (raftId: number) => clocksOff.has(raftId) };
   const preferred = new PreferredLeader(
-    fakeNode({ members, raft, liveness, leadership, time: clocks }),
+    fakeNode({ members, raft, liveness, leadership, roundTrips, time: clocks }),
   );
   return {
     handedOver,
     clocksOff,
     /** What the preferred server says of whom it hears. */
     hears,
+    /** The preferred server has no priority, but stands beside the third. */
+    isNear(fields: Partial<NodeReport> = {}) {
+      const near = [{ peerId: THIRD, durationUs: 1_000 }];
+      const report = { raftId: PREFERRED, ready: true, fitToLead: true, roundTrips: near };
+      liveness.report(messageOf(NodeReport, { ...report, ...fields }));
+    },
     /** It leads for so long in this term. */
     lead(term: number, ms: number, priority = 0) {
       raft.term = term;
@@ -89,4 +100,24 @@ test("a leader whose clock is off hands over to whoever has a right one, preferr
   clocksOff.delete(PREFERRED);
   lead(1, 3_100, 20);
   expect(handedOver).toEqual([13_000]);
+});
+
+test("a distant leader hands over after 45 s, and at most once in ten minutes", () => {
+  const { handedOver, lead, isNear } = leader(200);
+  isNear();
+  lead(1, 50_000);
+  lead(3, 600_000);
+  expect(handedOver).toEqual([45_000, 645_000]);
+});
+
+test.for([
+  ["it has the higher priority", {}, 1],
+  ["the nearer server is unfit, or of an earlier release", { fitToLead: false }, 0],
+  ["the nearer server is not ready", { ready: false }, 0],
+  ["a rollout is under way", { rollout: messageOf(RolloutReport, { request: 7 }) }, 0],
+] as const)("a distant leader stays if %s", ([, report, priority]) => {
+  const { handedOver, lead, isNear } = leader(200);
+  isNear(report);
+  lead(1, 60_000, priority);
+  expect(handedOver).toEqual([]);
 });

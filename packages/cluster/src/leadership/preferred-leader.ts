@@ -1,31 +1,40 @@
-// Election priority. Whoever wins an election leads, and transfers leadership once a preferred
-// server has been caught up for a while. A server whose clock is off ranks below all others.
+// Whoever wins an election leads, and transfers leadership once a better server has been caught up
+// for a while. A higher priority is better, and among equals a place where writes are cheaper. A
+// server whose clock is off ranks below all others.
 
 import type { RawNode } from "@parley/raft";
 import type { Members } from "../membership/members.ts";
-import { isVoter } from "../membership/membership.ts";
+import { isVoter, roleOf } from "../membership/membership.ts";
 import type { PeerLiveness } from "../peers/peer-liveness.ts";
+import { NEARBY_MS, type RoundTrips } from "../peers/round-trips.ts";
 import type { ClusterClock } from "../time/cluster-clock.ts";
 import { Interval, Streaks } from "../time/timers.ts";
 import type { Leadership } from "./leadership.ts";
+import { cheaperLeaders } from "./placement.ts";
 
 const STEADY_MS = 3_000;
+/** For so long a server must have been the cheaper leader, without a break. */
+const CHEAPER_MS = 45_000;
 /** What the preferred server, and a majority, may lack. A transfer waits for these entries. */
 const CLOSE_ENTRIES = 256;
 
 interface Needs {
   readonly time: ClusterClock;
   readonly raft: Pick<RawNode, "id" | "term" | "status" | "hasCommittedInTerm">;
-  readonly members: Pick<Members, "membership" | "isWitness">;
+  readonly members: Pick<Members, "membership" | "isWitness" | "servers" | "nodeIdOf">;
   readonly liveness: Pick<PeerLiveness, "isLive" | "reportOf">;
   readonly leadership: Pick<Leadership, "handOver">;
+  readonly roundTrips: Pick<RoundTrips, "farthestMs" | "report">;
 }
 
 export class PreferredLeader {
   readonly #node: Needs;
   /** Writes wait during a transfer, so a failed one is not repeated soon. */
   readonly #attempts = new Interval(15_000);
-  #fit = new Streaks();
+  /** If leadership keeps coming back, the cheaper server has some other trouble. */
+  readonly #moves = new Interval(10 * 60_000);
+  #preferred = new Streaks();
+  #cheaper = new Streaks();
   #term = 0;
 
   constructor(node: Needs) {
@@ -36,28 +45,68 @@ export class PreferredLeader {
   tick(priority: number): void {
     const { raft, time, leadership } = this.#node;
     // A server that was fit in an earlier term may just have handed over because it is stopping.
-    if (raft.term !== this.#term) this.#fit = new Streaks();
+    if (raft.term !== this.#term) {
+      this.#preferred = new Streaks();
+      this.#cheaper = new Streaks();
+    }
     this.#term = raft.term;
     const isClockOff = time.differs(raft.id);
-    const [best] = this.#fit.lasting(this.#fitter(isClockOff ? -1 : priority), STEADY_MS, time);
-    if (best === undefined || !this.#attempts.isDue(time)) return;
-    const why = isClockOff ? "this server's clock is off" : "another server is preferred";
-    leadership.handOver(why, best);
+    const able = this.#ableVoters();
+    const higher = able
+      .filter((id) => isClockOff || this.#priorityOf(id) > priority)
+      .sort((a, b) => this.#priorityOf(b) - this.#priorityOf(a));
+    const [preferred] = this.#preferred.lasting(higher, STEADY_MS, time);
+    const cheaper = this.#cheaper
+      .lasting(this.#cheaperMembers(priority), CHEAPER_MS, time)
+      .find((id) => able.includes(id));
+    if (preferred !== undefined && this.#attempts.isDue(time)) {
+      const why = isClockOff ? "this server's clock is off" : "another server is preferred";
+      leadership.handOver(why, preferred);
+    } else if (higher.length === 0 && cheaper !== undefined && this.#moves.isDue(time)) {
+      leadership.handOver("another server is nearer to the others", cheaper);
+    }
   }
 
-  /** Voters above this priority that could lead now, the most preferred first. */
-  #fitter(priority: number): readonly number[] {
-    const { raft, members, liveness, time } = this.#node;
+  #priorityOf(raftId: number): number {
+    return this.#node.liveness.reportOf(raftId)?.priority ?? 0;
+  }
+
+  /** Those that could take over now. */
+  #ableVoters(): readonly number[] {
+    const { raft, members, liveness, roundTrips, time } = this.#node;
     const { progress, commit, lastIndex } = raft.status();
+    // The longer the round trip, the more entries are on their way.
+    const closeEntries = CLOSE_ENTRIES * Math.max(1, roundTrips.farthestMs / NEARBY_MS);
     // While writes wait for a majority, a transfer would only make them wait longer.
-    if (!raft.hasCommittedInTerm || lastIndex - commit > CLOSE_ENTRIES) return [];
-    const priorityOf = (raftId: number) => liveness.reportOf(raftId)?.priority ?? 0;
+    if (!raft.hasCommittedInTerm || lastIndex - commit > closeEntries) return [];
     return [...progress]
-      .filter(([id, { match }]) => priorityOf(id) > priority && commit - match <= CLOSE_ENTRIES)
+      .filter(([, { match }]) => commit - match <= closeEntries)
       .map(([id]) => id)
       .filter((id) => id !== raft.id && isVoter(members.membership, id) && !members.isWitness(id))
-      .filter((id) => liveness.isLive(id) && !time.differs(id) && this.#hearsAll(id))
-      .sort((a, b) => priorityOf(b) - priorityOf(a));
+      .filter((id) => liveness.isLive(id) && !time.differs(id) && this.#hearsAll(id));
+  }
+
+  /** The sound members of this priority that would make writes clearly cheaper, the best first. */
+  #cheaperMembers(priority: number): readonly number[] {
+    const { raft, members, liveness, roundTrips } = this.#node;
+    if (roundTrips.farthestMs <= NEARBY_MS) return [];
+    const all = members.servers().map((server) => {
+      const isSelf = server.raftId === raft.id;
+      const report = liveness.reportOf(server.raftId);
+      return {
+        id: server.nodeId,
+        raftId: server.raftId,
+        role: roleOf(members.membership, server),
+        healthy: isSelf || liveness.isLive(server.raftId),
+        roundTrips: isSelf ? roundTrips.report() : (report?.roundTrips ?? []),
+        report,
+      };
+    });
+    // A rollout restarts every server, and so moves the leader anyway.
+    if (all.some(({ healthy, report }) => healthy && report?.rollout?.request)) return [];
+    return cheaperLeaders(all, members.nodeIdOf(raft.id))
+      .filter(({ report }) => report?.ready && report.fitToLead && report.priority === priority)
+      .map(({ raftId }) => raftId);
   }
 
   /** A leader that does not hear every voter that this node hears would cut some of them off. */

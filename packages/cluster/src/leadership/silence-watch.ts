@@ -7,16 +7,21 @@ import { electionMsOf, lookMsOf } from "../config.ts";
 import { voterIds } from "../membership/membership.ts";
 import type { PeerLiveness } from "../peers/peer-liveness.ts";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
+import type { RoundTrips } from "../peers/round-trips.ts";
 import type { Attempt } from "../ports.ts";
-import type { Leadership } from "./leadership.ts";
+import type { Campaigns } from "./campaigns.ts";
 
 /** Looks without a frame before a knock, and as many again without an answer to it. */
 const LOOKS_MIN = 3;
-/** A slow network has a long election timeout. There, each wait takes this share of it. */
+/** Where an operator has set a long election timeout, each wait takes this share of it. */
 const ELECTION_SHARE = 1 / 8;
+/** What distance adds to the wait for an answer. */
+const ANSWER_ROUND_TRIPS = 1.5;
+/** TCP would repeat a lost knock only after a second, so each look knocks anew, this many times. */
+const KNOCKS_MAX = 6;
 
-interface Knock {
-  readonly attempt: Attempt;
+interface Knocks {
+  readonly attempts: Attempt[];
   isAnswered: boolean;
   looks: number;
 }
@@ -26,15 +31,16 @@ interface Needs {
   readonly raft: Pick<RawNode, "id" | "lead" | "status">;
   readonly mesh: Pick<PeerMesh, "knock">;
   readonly liveness: Pick<PeerLiveness, "quorumAgeMs" | "lastContactMs">;
-  readonly leadership: Pick<Leadership, "cutOff">;
+  readonly campaigns: Pick<Campaigns, "cutOff">;
   readonly isLeader: boolean;
+  readonly roundTrips: Pick<RoundTrips, "toPeerMs">;
 }
 
 export class SilenceWatch {
   readonly #node: Needs;
   /** Counted, not timed: a process that was stalled reads its input before it looks again. */
   readonly #looksMax: number;
-  readonly #knocks = new Map<number, Knock>();
+  readonly #knocks = new Map<number, Knocks>();
 
   constructor(node: Needs) {
     this.#node = node;
@@ -46,7 +52,7 @@ export class SilenceWatch {
     const suspects = this.#suspects();
     for (const raftId of this.#knocks.keys()) if (!suspects.includes(raftId)) this.#forget(raftId);
     const gone = suspects.filter((raftId) => this.#isGone(raftId));
-    if (gone.length > 0 && gone.length === suspects.length) this.#node.leadership.cutOff();
+    if (gone.length > 0 && gone.length === suspects.length) this.#node.campaigns.cutOff();
   }
 
   close(): void {
@@ -64,25 +70,27 @@ export class SilenceWatch {
   }
 
   #isGone(raftId: number): boolean {
-    const knock = this.#knocks.get(raftId) ?? this.#knock(raftId);
-    knock.looks += 1;
-    if (knock.looks <= this.#looksMax) return false;
-    // The answer is old by now, so the next look knocks again.
-    if (knock.isAnswered) this.#forget(raftId);
-    return !knock.isAnswered;
-  }
-
-  #knock(raftId: number): Knock {
-    const attempt = this.#node.mesh.knock(raftId, () => {
-      knock.isAnswered = true;
-    });
-    const knock: Knock = { attempt, isAnswered: false, looks: 0 };
-    this.#knocks.set(raftId, knock);
-    return knock;
+    const { mesh, roundTrips, tuning } = this.#node;
+    const knocks = this.#knocks.get(raftId) ?? { attempts: [], isAnswered: false, looks: 0 };
+    this.#knocks.set(raftId, knocks);
+    knocks.looks += 1;
+    const travelMs = ANSWER_ROUND_TRIPS * roundTrips.toPeerMs(raftId);
+    if (knocks.looks > this.#looksMax + Math.round(travelMs / lookMsOf(tuning))) {
+      // The answer is old by now, so the next look knocks again.
+      if (knocks.isAnswered) this.#forget(raftId);
+      return !knocks.isAnswered;
+    }
+    if (!knocks.isAnswered && knocks.attempts.length < KNOCKS_MAX) {
+      const attempt = mesh.knock(raftId, () => {
+        knocks.isAnswered = true;
+      });
+      knocks.attempts.push(attempt);
+    }
+    return false;
   }
 
   #forget(raftId: number): void {
-    this.#knocks.get(raftId)?.attempt.close();
+    for (const attempt of this.#knocks.get(raftId)?.attempts ?? []) attempt.close();
     this.#knocks.delete(raftId);
   }
 }

@@ -1,6 +1,7 @@
 // What a running node does on its driver's word: when entries are applied, when the leader changes,
 // and as time passes. The parts keep no periodic timers. They are all called from here, so an idle
 // node wakes once for each heartbeat, and the order of their work can be read in one place.
+import { electionTicksAt } from "../config.ts";
 import type { DriverListener } from "../replication/driver.ts";
 import type { Batch, StoredState } from "../state-machine.ts";
 import type { RunningNode } from "./running-node.ts";
@@ -46,7 +47,11 @@ function onInstalled(node: RunningNode, state: StoredState): void {
 
 function onLeadershipChanged(node: RunningNode): void {
   node.choresDueMs = 0;
-  if (node.isLeader) node.liveness.heardLeader();
+  node.campaigns.onLeadershipChanged();
+  if (node.isLeader) {
+    node.liveness.heardLeader();
+    node.raft.repeatProbes();
+  }
   if (node.raft.lead !== 0) {
     node.leadership.countLeader();
     node.proposals.retry();
@@ -60,6 +65,8 @@ function look(node: RunningNode): void {
   const { raft, liveness, members } = node;
   if (members.hasLeft) return;
   if (node.isLeader) liveness.leading(raft.id, members.membership);
+  // Voters ignore a request until they miss the leader too.
+  raft.retryVotes();
   node.silence.look();
   if (node.readiness.look()) {
     node.choresDueMs = 0;
@@ -69,7 +76,8 @@ function look(node: RunningNode): void {
   node.reads.poke(false);
   // A node that applies nothing can answer no write, so it tells their clients to try another.
   const committed = liveness.reportOf(raft.lead)?.commitIndex ?? 0;
-  if (node.backpressure.progress.look(node.applied, committed)) node.proposals.giveUp();
+  const { farthestMs } = node.roundTrips;
+  if (node.backpressure.progress.look(node.applied, committed, farthestMs)) node.proposals.giveUp();
   const now = node.clock.monotonicMs();
   if (now < node.choresDueMs) return;
   // Followers hear of each other only through the reports that the chores send. So the chores run
@@ -78,15 +86,22 @@ function look(node: RunningNode): void {
   doChores(node);
 }
 
+function followRoundTrips({ roundTrips, raft, liveness, tuning }: RunningNode): void {
+  roundTrips.measure();
+  const electionTicks = electionTicksAt(tuning, roundTrips.farthestMs);
+  raft.setElectionTick(electionTicks);
+  liveness.setFreshMs(2 * electionTicks * tuning.tickMs);
+}
+
 /** Chores are the work that can wait for a moment. After any change, the next look does them. */
 function doChores(node: RunningNode): void {
-  node.roundTrips.measure();
+  followRoundTrips(node);
   if (node.isLeader) {
     node.invitations.expire();
     node.configChanges.tick();
     node.leadership.spareDisk();
     node.preferred.tick(node.leadership.priority);
-  } else if (node.raft.lead === 0) node.driver.run(() => node.raft.retryVotes());
+  }
   node.joinRequests.answerAll(false);
   node.nonMembers.look();
   node.frames.gossip();

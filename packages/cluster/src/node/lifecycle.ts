@@ -30,7 +30,7 @@ export function start(node: RunningNode): void {
 }
 
 function meshEvents(node: RunningNode): MeshEvents {
-  const { driver, raft, members, proposals, leadership } = node;
+  const { driver, raft, members, proposals, campaigns } = node;
   const resume = (peerId: number) => {
     node.application.gossip.greet(peerId);
     if (raft.lead === peerId) proposals.retry();
@@ -47,19 +47,21 @@ function meshEvents(node: RunningNode): MeshEvents {
     onPeerUp(peerId) {
       node.choresDueMs = 0;
       node.status.setDiverged(peerId, undefined);
-      leadership.peerUp();
+      campaigns.peerUp();
       resume(peerId);
     },
     onPeerDown(peerId) {
       driver.run(() => raft.reportUnreachable(peerId));
       proposals.onLinkLost(peerId);
+      campaigns.linkEnded(peerId);
     },
     onPeerSilent(peerId) {
       proposals.onLinkLost(peerId);
       proposals.retry();
+      campaigns.linkEnded(peerId);
       node.settings.compare();
     },
-    onPeerDead: (peerId) => leadership.peerDead(peerId),
+    onPeerDead: (peerId) => campaigns.peerDead(peerId),
     onRejected(peerId, { reason, message }) {
       if (reason === "NOT_READY") return;
       const peer = members.nodeIdOf(peerId);

@@ -64,6 +64,7 @@ export class PeerFrames {
       const { type, term } = judged.message;
       if (type === "MsgSnap") snapshots.installAsWitness(judged.message);
       else driver.step(judged.message);
+      if (type === "MsgPreVote") this.#node.campaigns.onPreVote(judged.message);
       const isFromLeader = peerId === raft.lead && term === raft.term;
       if (isFromLeader && (type === "MsgApp" || type === "MsgHeartbeat")) liveness.heardLeader();
     }

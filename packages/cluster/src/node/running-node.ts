@@ -7,6 +7,7 @@
 import type { RawNode } from "@parley/raft";
 import { electionMsOf } from "../config.ts";
 import { StateCheck } from "../integrity/state-check.ts";
+import { Campaigns } from "../leadership/campaigns.ts";
 import { Leadership } from "../leadership/leadership.ts";
 import { PreferredLeader } from "../leadership/preferred-leader.ts";
 import { SilenceWatch } from "../leadership/silence-watch.ts";
@@ -63,6 +64,7 @@ export class RunningNode extends NodeBase {
 
   // Leadership
   readonly leadership: Leadership = new Leadership(this);
+  readonly campaigns: Campaigns = new Campaigns(this);
   readonly silence: SilenceWatch = new SilenceWatch(this);
   readonly preferred: PreferredLeader = new PreferredLeader(this);
 

@@ -5,7 +5,9 @@ import type { MonotonicClock } from "../ports.ts";
 
 export class PeerLiveness {
   readonly #clock: MonotonicClock;
-  readonly freshMs: number;
+  #freshMs: number;
+  /** Contacts up to this time have expired, and stay so when `freshMs` grows. */
+  #expiredMs = Number.NEGATIVE_INFINITY;
   readonly #heardMs = new Map<number, number>();
   readonly #reports = new Map<number, NodeReport>();
   /** What a peer's own clock said, less this machine's monotonic one at that moment. */
@@ -17,9 +19,22 @@ export class PeerLiveness {
   /** Contacts younger than `freshMs` count as live. */
   constructor(clock: MonotonicClock, freshMs: number) {
     this.#clock = clock;
-    this.freshMs = freshMs;
+    this.#freshMs = freshMs;
     this.#startedMs = clock.monotonicMs();
     this.#quorumMs = this.#startedMs - freshMs;
+  }
+
+  get freshMs(): number {
+    return this.#freshMs;
+  }
+
+  setFreshMs(freshMs: number): void {
+    this.#expiredMs = Math.max(this.#expiredMs, this.#clock.monotonicMs() - this.#freshMs);
+    this.#freshMs = freshMs;
+  }
+
+  #isFresh(contactMs: number): boolean {
+    return contactMs > Math.max(this.#expiredMs, this.#clock.monotonicMs() - this.#freshMs);
   }
 
   /** `clockMs`: what its own clock says; 0 = it does not tell. */
@@ -84,7 +99,7 @@ export class PeerLiveness {
   }
 
   isLive(peerId: number): boolean {
-    return this.#heardMs.has(peerId) && this.lastContactMs(peerId) < this.freshMs;
+    return this.#isFresh(this.#heardMs.get(peerId) ?? Number.NEGATIVE_INFINITY);
   }
 
   /** How long ago this node was last in touch with its leader, or as the leader with a quorum. */
@@ -93,12 +108,11 @@ export class PeerLiveness {
   }
 
   hasQuorum(): boolean {
-    return this.quorumAgeMs < this.freshMs;
+    return this.#isFresh(this.#quorumMs);
   }
 
   /** 0 while in touch with a quorum-backed leader, else how long ago that was. */
   staleMs(): number {
-    const age = this.quorumAgeMs;
-    return age < this.freshMs ? 0 : Math.round(age);
+    return this.hasQuorum() ? 0 : Math.round(this.quorumAgeMs);
   }
 }

@@ -293,17 +293,17 @@ export class PeerMesh {
     }
     incoming.timer.cancel();
     incoming.joinHello = reception === "joiner" ? hello : undefined;
+    if (reception === "peer") Object.assign(incoming, { peerId: hello.raftId, hello });
     // A server has one link to this node. An older one is half-open or out of date.
     for (const other of this.#incoming) {
       const isSame =
         reception === "peer"
           ? other.peerId === hello.raftId
-          : other !== incoming && other.joinHello?.serverUuid === hello.serverUuid;
-      if (!isSame) continue;
+          : other.joinHello?.serverUuid === hello.serverUuid;
+      if (other === incoming || !isSame) continue;
       this.#ended(other);
       other.link.close();
     }
-    if (reception === "peer") Object.assign(incoming, { peerId: hello.raftId, hello });
     const answer = this.#answerTo(hello);
     incoming.link.send(encodeFrame({ hello: answer }));
     if (reception !== "peer") return;

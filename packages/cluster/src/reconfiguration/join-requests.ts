@@ -10,11 +10,12 @@ import {
 } from "@parley/protocol";
 import type { RawNode } from "@parley/raft";
 import type { ClusterTuning } from "../config.ts";
-import { settingsOf } from "../config.ts";
+import { RESEND_ROUND_TRIPS, settingsOf } from "../config.ts";
 import type { Members } from "../membership/members.ts";
 import { isWitness, majorityOf, serverOfNode } from "../membership/membership.ts";
 import { RESTORED, refusalOfRestored } from "../peers/handshake.ts";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
+import type { RoundTrips } from "../peers/round-trips.ts";
 import type { Logger, Membership, MonotonicClock } from "../ports.ts";
 import { Interval } from "../time/timers.ts";
 import { planRejoin } from "./change-plan.ts";
@@ -39,6 +40,7 @@ interface Needs {
   readonly versions: Pick<StateVersions, "refusal">;
   readonly nonMembers: { asked(request: AdmissionRequest): void };
   readonly isLeader: boolean;
+  readonly roundTrips: Pick<RoundTrips, "farthestMs">;
 }
 
 export class JoinRequests {
@@ -102,7 +104,8 @@ export class JoinRequests {
           : `Server ${nodeId} is not a witness in this cluster: start it without \`role: witness\` or --witness.`,
       );
     }
-    if (old.raftId === members.raftId || configChanges.silentMs(old.raftId) < GONE_MS) {
+    const goneMs = GONE_MS + RESEND_ROUND_TRIPS * this.#node.roundTrips.farthestMs;
+    if (old.raftId === members.raftId || configChanges.silentMs(old.raftId) < goneMs) {
       return refusal(
         "ID_IN_USE",
         `Server ${nodeId} is running with its data (or was a moment ago), but a server with an empty disk is claiming its id: ` +

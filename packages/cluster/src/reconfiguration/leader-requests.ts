@@ -12,11 +12,13 @@ import {
   type Reason,
 } from "@parley/protocol";
 import type { RawNode } from "@parley/raft";
+import { RESEND_ROUND_TRIPS } from "../config.ts";
 import { cancelled, shuttingDown } from "../errors.ts";
 import { uuidV4 } from "../ids.ts";
 import type { Members } from "../membership/members.ts";
 import { isJoint, serverOfNode } from "../membership/membership.ts";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
+import type { RoundTrips } from "../peers/round-trips.ts";
 import type { ClusterPorts, MonotonicClock } from "../ports.ts";
 import type { Driver } from "../replication/driver.ts";
 import type { ProposeOptions } from "../state-machine.ts";
@@ -50,6 +52,7 @@ interface Needs {
   readonly configChanges: Pick<ConfigChanges, "answer">;
   readonly joinRequests: Pick<JoinRequests, "admit">;
   readonly isLeader: boolean;
+  readonly roundTrips: Pick<RoundTrips, "farthestMs">;
 }
 
 export class LeaderRequests {
@@ -107,10 +110,11 @@ export class LeaderRequests {
 
   /** Undefined: there is nobody to ask, or no reply came in time. */
   #askOnce(operation: Operation, changeId: string): Promise<Answer | undefined> {
-    const { isLeader, configChanges, clock } = this.#node;
+    const { isLeader, configChanges, clock, roundTrips } = this.#node;
     if (isLeader) return Promise.resolve(configChanges.answer(operation, changeId));
+    const replyMsMax = REPLY_MS_MAX + RESEND_ROUND_TRIPS * roundTrips.farthestMs;
     return new Promise((resolve) => {
-      const timer = clock.after(REPLY_MS_MAX, () => resolve(undefined));
+      const timer = clock.after(replyMsMax, () => resolve(undefined));
       const settle = (reply?: LeaderReply) => {
         timer.cancel();
         resolve(reply);

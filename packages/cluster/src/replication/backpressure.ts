@@ -1,7 +1,7 @@
 // Why a node refuses writes: it is stopping or far behind, or the leader's disk or log is full.
 import { ParleyError } from "@parley/protocol";
 import type { RawNode } from "@parley/raft";
-import type { ClusterTuning } from "../config.ts";
+import { type ClusterTuning, RESEND_ROUND_TRIPS } from "../config.ts";
 import { farBehind, shuttingDown } from "../errors.ts";
 import type { Members } from "../membership/members.ts";
 import { voterIds } from "../membership/membership.ts";
@@ -100,14 +100,14 @@ export class ProgressWatch {
   }
 
   /** True if the node has just become stuck. */
-  look(applied: number, committed: number): boolean {
+  look(applied: number, committed: number, roundTripMs = 0): boolean {
     const wasStuck = this.isStuck;
     const now = this.#clock.monotonicMs();
     const isStill = applied === this.#applied && committed > applied;
     this.#stillMs = isStill ? this.#stillMs + Math.min(now - this.#lookedMs, LOOK_MS_MAX) : 0;
     this.#applied = applied;
     this.#lookedMs = now;
-    this.isStuck = this.#stillMs >= STUCK_MS;
+    this.isStuck = this.#stillMs >= STUCK_MS + RESEND_ROUND_TRIPS * roundTripMs;
     return this.isStuck && !wasStuck;
   }
 }

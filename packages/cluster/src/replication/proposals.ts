@@ -16,15 +16,17 @@ import {
   renewed,
 } from "@parley/protocol";
 import type { RawNode } from "@parley/raft";
+import { RESEND_ROUND_TRIPS } from "../config.ts";
 import { cancelled, farBehind, shuttingDown } from "../errors.ts";
 import type { PeerMesh } from "../peers/peer-mesh.ts";
+import type { RoundTrips } from "../peers/round-trips.ts";
 import type { ClusterPorts, LogPosition, MonotonicClock } from "../ports.ts";
 import type { Proposer } from "../state-machine.ts";
 import type { ClusterClock } from "../time/cluster-clock.ts";
 import type { Backpressure } from "./backpressure.ts";
 import type { Driver } from "./driver.ts";
 
-/** A leader answers at once, so after this long the request or its answer is lost. */
+/** A leader answers at once, so after this long on a LAN the request or its answer is lost. */
 const FORWARD_MS_MAX = 2_000;
 /** About the most bytes of one proposal to the core, so that it fits into a message. */
 const PROPOSAL_BYTES_MAX = 256 * 1024;
@@ -55,6 +57,7 @@ interface Needs {
   readonly mesh: Pick<PeerMesh, "to">;
   readonly backpressure: Pick<Backpressure, "forClients" | "forPeers">;
   readonly applied: number;
+  readonly roundTrips: Pick<RoundTrips, "farthestMs">;
 }
 
 export class Proposals {
@@ -284,8 +287,9 @@ export class Proposals {
   /** With each heartbeat: ends what nobody waits for any more, and tries the rest again. */
   tick(): void {
     const now = this.#node.clock.monotonicMs();
+    const answerMsMax = FORWARD_MS_MAX + RESEND_ROUND_TRIPS * this.#node.roundTrips.farthestMs;
     for (const { stage, forwardedMs } of this.#writes.values()) {
-      const isUnanswered = stage === "forwarded" && now - forwardedMs >= FORWARD_MS_MAX;
+      const isUnanswered = stage === "forwarded" && now - forwardedMs >= answerMsMax;
       if (isUnanswered) this.onLinkLost(this.#leader.id);
     }
     if (this.#isPaused) this.retry();

@@ -64,7 +64,7 @@ interface Needs {
   readonly snapshots: Pick<SnapshotExchange, "inFlight">;
   readonly integrity: Pick<Integrity, "problem" | "repairs">;
   readonly stateCheck: Pick<StateCheck, "problems">;
-  readonly leadership: Pick<Leadership, "priority">;
+  readonly leadership: Pick<Leadership, "priority" | "isFitToLead">;
   readonly readiness: Pick<Readiness, "isReady">;
   readonly settings: Pick<SettingsCheck, "differingOf">;
   readonly nonMembers: Pick<NonMembers, "now">;
@@ -186,6 +186,7 @@ export class Status {
       storage: this.#storage,
       stateVersion: node.config.stateVersion,
       priority: node.leadership.priority,
+      fitToLead: node.leadership.isFitToLead,
       heardRaftIds: raftIds.filter((raftId) => node.reaches(raftId)),
       ready: node.readiness.isReady,
       problems: this.problems(),

@@ -7,5 +7,6 @@ type Loose<T> = { readonly [Key in keyof T]?: unknown };
 /** A node with only what the part under test uses. Whole nodes run in packages/node/test. */
 export function fakeNode(parts: Loose<RunningNode> & { ports?: Loose<ClusterPorts> }): RunningNode {
   const { clock, logger } = parts.ports ?? {};
-  return { tuning: CLUSTER_TUNING, clock, logger, ...parts } as RunningNode;
+  const roundTrips = { farthestMs: 0, toPeerMs: () => 0 };
+  return { tuning: CLUSTER_TUNING, roundTrips, clock, logger, ...parts } as RunningNode;
 }

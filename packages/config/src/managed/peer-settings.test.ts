@@ -23,7 +23,7 @@ test("shared timing and transport replace a server's own, and the defaults retur
   });
 });
 
-const TIMING = { tickMs: 20, heartbeatTicks: 7, electionTicks: 200 };
+const TIMING = { tickMs: 20, heartbeatTicks: 7, electionTicks: 200, isElectionTimeoutFixed: true };
 const AUTOPILOT = { autopilotDeadMs: 9_000, autopilotVotersMin: 5 };
 const TOLD = { ...TIMING, ...AUTOPILOT };
 

@@ -2,6 +2,7 @@
 import { CHAT_MUTANTS } from "./chat.ts";
 import { CLUSTER_MUTANTS } from "./cluster.ts";
 import { DISK_MUTANTS } from "./disks.ts";
+import { ELECTION_MUTANTS } from "./elections.ts";
 import { FILE_MUTANTS } from "./files.ts";
 import { JOB_MUTANTS } from "./jobs.ts";
 import type { Mutant } from "./mutant.ts";
@@ -11,6 +12,7 @@ import { RESTORE_MUTANTS } from "./restores.ts";
 
 export const MUTANTS: readonly Mutant[] = [
   ...CLUSTER_MUTANTS,
+  ...ELECTION_MUTANTS,
   ...DISK_MUTANTS,
   ...CHAT_MUTANTS,
   ...QUIET_MUTANTS,

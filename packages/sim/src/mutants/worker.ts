@@ -9,5 +9,14 @@ const mutant = mutantNamed(name);
 const assertPlanted = mode === "control" ? () => {} : plant(mutant);
 const { serve } = await import("../serve.ts");
 assertPlanted();
-// Jobs and records would only lengthen the hunt for a bug that is not theirs.
-serve({ override: { hasJobs: false, hasRecords: false, restores: "none", ...mutant.worlds } });
+// Jobs, records and regions would only lengthen the hunt for a bug that is not theirs.
+serve({
+  override: {
+    hasJobs: false,
+    hasRecords: false,
+    restores: "none",
+    elections: "none",
+    network: { regions: undefined },
+    ...mutant.worlds,
+  },
+});

@@ -11,6 +11,7 @@ import {
 import { Pipe, type PipeConditions } from "./pipe.ts";
 import type { Prng } from "./prng.ts";
 import type { VirtualProcess } from "./process.ts";
+import { type PacketKind, type RegionOptions, roundTripMs, travelUs } from "./regions.ts";
 import type { Scheduler } from "./scheduler.ts";
 
 /** May change, drop or multiply a frame on its way; undefined = none is at work. */
@@ -30,6 +31,8 @@ export interface NetworkOptions {
   readonly dialTimeoutUs: number;
   /** A connection whose frames have been stuck for this long is given up by its ends. */
   readonly keepaliveUs: number;
+  /** Left out: all servers are in one place. */
+  readonly regions?: RegionOptions | undefined;
 }
 
 interface Pair {
@@ -60,6 +63,8 @@ export class Network {
   /** Services whose senders bound their queues themselves. */
   readonly #unbounded = new Set<string>();
   readonly #slow = new Map<string, number>();
+  /** Whether the regions' `loss` applies. */
+  losesPackets = true;
   filter: FrameFilter | undefined;
   /** Sees every frame that a process hands over; for the checkers. */
   onSent: ((from: string, to: string, service: string, bytes: Uint8Array) => void) | undefined;
@@ -133,12 +138,12 @@ export class Network {
         dialler.tellEnd("timeout", "no answer");
       }
     });
-    const synUs = this.#latencyUs(fromName, toName, 64);
+    const synUs = this.#latencyUs(fromName, toName, 64, "syn");
     this.#scheduler.after(synUs, () => {
       if (dialler.over || !process.alive) return;
       if (to === undefined || !this.#passes(fromName, toName) || !to.powered) return;
       const listener = to.listeners.get(service);
-      const backUs = this.#latencyUs(toName, fromName, 64);
+      const backUs = this.#latencyUs(toName, fromName, 64, "syn");
       if (listener === undefined || !listener.process.alive) {
         this.#scheduler.after(backUs, () => {
           if (dialler.over || opened || !this.#passes(toName, fromName)) return;
@@ -355,12 +360,16 @@ export class Network {
     return !this.isCut(fromName, toName);
   }
 
-  #latencyUs(fromName: string, toName: string, bytes: number): number {
+  #latencyUs(fromName: string, toName: string, bytes: number, kind: PacketKind = "data"): number {
     const options = this.#options;
     const factor = this.#slow.size === 0 ? 1 : (this.#slow.get(`${fromName}>${toName}`) ?? 1);
     const jitter = this.#random.exponential(options.latencyUsMean - options.latencyUsMin);
     const sending = (bytes / options.bytesPerSecond) * 1e6;
-    return Math.ceil((options.latencyUsMin + jitter + sending) * factor);
+    const localUs = (options.latencyUsMin + jitter + sending) * factor;
+    if (options.regions === undefined) return Math.ceil(localUs);
+    const tripMs = roundTripMs(options.regions, fromName, toName);
+    const loss = this.losesPackets ? options.regions.loss : 0;
+    return Math.ceil(localUs + travelUs(tripMs, loss, kind, this.#random));
   }
 
   #machine(name: string): Machine {

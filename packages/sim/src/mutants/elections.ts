@@ -1,0 +1,49 @@
+// Planted bugs that show only between distant servers.
+import type { RegionOptions } from "../world/regions.ts";
+import type { Mutant } from "./mutant.ts";
+
+function inRegions(regions: RegionOptions): Pick<Mutant, "seedsMax" | "worlds"> {
+  return { seedsMax: 8, worlds: { elections: "only", network: { regions } } };
+}
+
+export const ELECTION_MUTANTS: readonly Mutant[] = [
+  {
+    name: "timers-of-a-lan",
+    what: "the timers ignore the round trip, so a distant leader that pauses counts as gone",
+    edits: [
+      {
+        file: "packages/cluster/src/peers/round-trips.ts",
+        search: "const FOLLOWED_MS_MAX = 500;",
+        replacement: "const FOLLOWED_MS_MAX = 0;",
+      },
+    ],
+    caughtBy: ["no needless election"],
+    ...inRegions({ roundTripsMs: [250, 250, 250], loss: 0.03 }),
+  },
+  {
+    name: "impatient-candidate",
+    what: "a candidate campaigns again while its votes are on their way",
+    edits: [
+      {
+        file: "packages/cluster/src/leadership/campaigns.ts",
+        search: "FINISH_MS + 4 * this.#node.roundTrips.farthestMs",
+        replacement: "AGAIN_MS",
+      },
+    ],
+    caughtBy: ["no needless election"],
+    ...inRegions({ roundTripsMs: [250, 250, 250], loss: 0 }),
+  },
+  {
+    name: "leader-stays-far",
+    what: "no server offers to lead, so the leader stays where writes are slow",
+    edits: [
+      {
+        file: "packages/cluster/src/status/status.ts",
+        search: "fitToLead: node.leadership.isFitToLead",
+        replacement: "fitToLead: false",
+      },
+    ],
+    caughtBy: ["the leader is where writes are cheap"],
+    ...inRegions({ roundTripsMs: [200, 200, 4], loss: 0 }),
+  },
+];
