@@ -42,6 +42,19 @@ const reflectionProtos = {
   },
 };
 
+/** An import of node:http runs all its getters, which load fetch and WebSocket at each start. */
+const lazyHttp = {
+  name: "lazy-http",
+  resolveId: {
+    filter: { id: /^(node:)?http$/ },
+    handler: (_id, _importer, { kind }) => (kind === "import-statement" ? "\0http.cjs" : null),
+  },
+  load: {
+    filter: { id: /^\0http\.cjs$/ },
+    handler: () => 'module.exports = process.getBuiltinModule("node:http");',
+  },
+};
+
 /** Writes the bundle into `folder`. Returns the files that went in, relative to the root. */
 export async function bundleCommand(folder, { sourcemap, plugins = [] }) {
   const bundle = await rolldown({
@@ -51,12 +64,15 @@ export async function bundleCommand(folder, { sourcemap, plugins = [] }) {
     // grpc-js needs the loader only for services that Parley never adds. It would slow each start.
     external: (id, importer) => id === "@grpc/proto-loader" && importer.includes("grpc-js"),
     transform: { define: { __dirname: "import.meta.dirname" } },
-    plugins: [ownFiles, reflectionProtos, ...plugins],
+    plugins: [ownFiles, reflectionProtos, lazyHttp, ...plugins],
   });
   await bundle.write({
     dir: folder,
     entryFileNames: "[name].js",
     chunkFileNames: "[name].js",
+    // Each thread keeps the text of its chunks, and one wide character doubles the size of a text.
+    charset: "ascii",
+    comments: false,
     sourcemap,
     sourcemapExcludeSources: true,
   });

@@ -12,6 +12,7 @@ const NEEDED = PINNED.split(".")[0];
 /** Older ones can corrupt a file when one connection writes while another checkpoints. */
 const SQLITE_NEEDED = "3.51.3";
 const args = process.argv.slice(2);
+const runsServer = /^(server|dev|cluster (init|join|set-address))( |$)/.test(args.join(" "));
 
 function fail(message) {
   console.error(`parley: ${message}`);
@@ -30,7 +31,7 @@ function lackOfThisNode() {
   if (isOlder(node, NEEDED)) {
     return `needs Node ${NEEDED} or newer, and this is ${node} on ${process.arch}`;
   }
-  if (!/^(server|dev|cluster (init|join|set-address))( |$)/.test(args.join(" "))) return undefined;
+  if (!runsServer) return undefined;
   // A distribution's Node loads the system's SQLite, which `process.versions` does not show.
   const database = new (process.getBuiltinModule("node:sqlite").DatabaseSync)(":memory:");
   const { version } = database.prepare("SELECT sqlite_version() AS version").get();
@@ -59,7 +60,13 @@ function starts(binary) {
 
 /** Runs this command under `binary`, and ends as it does. */
 function handOver(binary) {
-  const child = spawn(binary, [fileURLToPath(import.meta.url), ...args], {
+  const words = [fileURLToPath(import.meta.url), ...args];
+  // A waiting parent would cost a server's machine memory. Node 22.15 and later can do without.
+  const canReplace = process.execve && process.platform !== "win32" && !process.channel;
+  if (runsServer && canReplace && starts(binary)) {
+    process.execve(binary, [binary, ...words], { ...process.env, PARLEY_HANDED_OVER: "in place" });
+  }
+  const child = spawn(binary, words, {
     stdio: ["inherit", "inherit", "inherit", "ipc"],
     env: { ...process.env, PARLEY_HANDED_OVER: "1" },
   });
@@ -150,6 +157,6 @@ if (pinned !== undefined && (lack !== undefined || starts(pinned))) {
     : "reinstall Parley on this machine with `npm install --include=optional`";
   fail(`${lack}. Upgrade it, or ${remedy}: that adds the right Node on x64 and arm64.`);
 } else {
-  if (isHandedOver) dieWithParent();
+  if (process.env.PARLEY_HANDED_OVER === "1") dieWithParent();
   await run();
 }

@@ -1,5 +1,5 @@
 // The HTTP port: it bounds connections and headers, and hands each request to its route.
-import type { IncomingMessage, Server, ServerResponse } from "node:http";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createHttpsServer, type Server as HttpsServer } from "node:https";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
@@ -13,9 +13,6 @@ import { Exchange, HttpError } from "./exchange.ts";
 import { type Route, TIMEOUT_MS_DEFAULT, type WebSocketRoute } from "./route.ts";
 import { RouteTable } from "./route-table.ts";
 import { WebSockets } from "./web-sockets.ts";
-
-// Importing node:http would also load fetch and WebSocket, which slows a server's start.
-const { createServer } = process.getBuiltinModule("node:http");
 
 export interface HttpParts {
   /** Trusted to say whom they call for. */

@@ -12,7 +12,6 @@ import type { InstallSecretsRequest, InstallSecretsResponse, NewSecrets } from "
 import { untranslated } from "@parley/protocol";
 import { syncDirectoryOf } from "@parley/store/files";
 import { hasIssued, parseCertificates } from "@parley/tls";
-import { hostsOf, newKey, publicKeyOf } from "@parley/tls/issue";
 
 /** The file that a member has from the first step to the last. */
 interface Staged extends NewSecrets {
@@ -50,6 +49,7 @@ export class OwnSecrets {
 
   async install({ nodeId, pin, step }: InstallSecretsRequest): Promise<InstallSecretsResponse> {
     if (nodeId !== this.#self.id) throw refusal(`This is server ${this.#self.id}, not ${nodeId}.`);
+    const { hostsOf, newKey, publicKeyOf } = await import("@parley/tls/issue");
     if (step?.$case === "prepare") this.#prepare(step.value, await newKey());
     else if (step?.$case === "switchTo") this.#switch(pin, step.value);
     else if (step?.$case === "finish") this.#finish(pin);
