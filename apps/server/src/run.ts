@@ -4,6 +4,7 @@ import { setFlagsFromString } from "node:v8";
 import { electionMsOf, RemovedDisk } from "@parley/cluster";
 import { configOf, type ServerFlags, selfIn } from "@parley/config";
 import { writePrivately } from "@parley/platform/files";
+import { releaseSpareMemory } from "@parley/store";
 import type { Pod } from "./kubernetes/pod.ts";
 import { createLogger } from "./log/logger.ts";
 import type { Upkeep } from "./managed/upkeep.ts";
@@ -12,10 +13,11 @@ import { filesMoved, rejoinCommand, serverArgs, withAdvice } from "./process/way
 import { Installation } from "./rollout/installation.ts";
 import { type PendingRestart, Rollout } from "./rollout/rollout.ts";
 import { ParleyServer, type ServerOptions } from "./server.ts";
+import { trimAllocator, tuneAllocator } from "./system/allocator.ts";
 
 /** Runs until a signal or a fatal error ends the process. `parley server` passes no `more`. */
 export async function runServer(flags: ServerFlags, more: Partial<ServerOptions> = {}) {
-  writePrivately();
+  prepareProcess();
   let config = configOf(flags);
   let self = selfIn(config, flags);
   const logger = createLogger(config.logLevel, { node: self.id });
@@ -133,6 +135,12 @@ async function serve(
     pod?.untilRecalled(replica).then(() => "removed" as const),
   ];
   return await Promise.race(ends.filter((end) => end !== undefined));
+}
+
+function prepareProcess(): void {
+  writePrivately();
+  tuneAllocator();
+  releaseSpareMemory({ whileQuiet: trimAllocator });
 }
 
 function tuneForServing(): void {

@@ -8,4 +8,5 @@ export { StorageError } from "./errors.ts";
 export type { LogInstall } from "./log/store.ts";
 export { removeAfterDeath } from "./offline/janitor.ts";
 export { mustBeEmpty, networkFileSystemOf, preparePlace } from "./place.ts";
+export { releaseSpareMemory } from "./spare-memory.ts";
 export { logStoreAt } from "./system/log-store.ts";

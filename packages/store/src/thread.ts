@@ -8,7 +8,7 @@ import { type MessagePort, parentPort, Worker } from "node:worker_threads";
 import { StorageError } from "./errors.ts";
 
 /** `close` is the last call. `bare`, if there is one, answers {@link Thread.callBare}. */
-type Methods = Record<string, (...args: never[]) => unknown> & { close(): void };
+export type Methods = Record<string, (...args: never[]) => unknown> & { close(): void };
 type Call = readonly [method: string, ...args: unknown[]];
 
 interface Reply {

@@ -6,9 +6,11 @@ import { crc32 } from "node:zlib";
 import { messageOf, SearchRequest, SearchResponse } from "@parley/protocol";
 import { afterEach, expect, test, vi } from "vitest";
 import { SEGMENT_REVISIONS } from "../../chat/src/search/segments.ts";
+import { BUSY_MS_MAX } from "../src/chat/readers.ts";
 import { hashAndSync } from "../src/chat/snapshots/head.ts";
 import { chatPath } from "../src/files.ts";
 import { logStoreAt, SqliteChatStore } from "../src/index.ts";
+import { IDLE_MS } from "../src/on-demand-thread.ts";
 import { Thread } from "../src/thread.ts";
 import { chatEntries } from "./contract/chat-script.ts";
 import { THREE_VOTERS } from "./contract/chat-store-contract.ts";
@@ -82,19 +84,41 @@ test("messages are found as soon as they are applied, and indexed in the backgro
   expect(await search(chat, "message revision 119*")).toEqual(found);
 });
 
-test("other reads share two threads, but none waits for the second to start", async () => {
-  const { chat } = await openOn(scratch());
-  await applyAll(chat);
-  const request = new Uint8Array();
-  const read = () => chat.read({ kind: "operation", operation: "listRooms", request, ...ALICE });
-  using asked = vi.spyOn(Thread.prototype, "callBare");
-  const countThreadsUsed = async () => {
-    await Promise.all([read(), read(), read()]);
-    return new Set(asked.mock.contexts).size;
-  };
-  expect(await countThreadsUsed()).toBe(1);
-  await expect.poll(countThreadsUsed).toBe(2);
-});
+test.for(["listRooms", "search"] as const)(
+  "a thread for %s starts only after waiting, holds up no read, and ends when idle",
+  async (operation) => {
+    const { chat } = await openOn(scratch());
+    await applyAll(chat);
+    vi.useFakeTimers({ toFake: ["performance", "setTimeout", "clearTimeout"] });
+    closing.push(() => void vi.useRealTimers());
+    const request = new Uint8Array();
+    const read = () => chat.read({ kind: "operation", operation, request, ...ALICE });
+    using asked = vi.spyOn(Thread.prototype, "callBare");
+    using called = vi.spyOn(Thread.prototype, "call");
+    using closed = vi.spyOn(Thread.prototype, "close");
+    const countThreadsUsed = async (busyMs = 0) => {
+      const ahead = read();
+      // That read has now reached its thread, which can't answer within this turn of the loop.
+      await Promise.resolve();
+      vi.advanceTimersByTime(busyMs);
+      await Promise.all([ahead, read(), read()]);
+      return new Set(asked.mock.contexts).size;
+    };
+    await read();
+    await countThreadsUsed(BUSY_MS_MAX - 1);
+    expect(called).not.toHaveBeenCalledWith("open", expect.anything());
+
+    expect(await countThreadsUsed(BUSY_MS_MAX)).toBe(1);
+    expect(called).toHaveBeenLastCalledWith("open", expect.anything());
+    await called.mock.results.at(-1)?.value;
+    expect(await countThreadsUsed()).toBe(2);
+
+    vi.advanceTimersByTime(IDLE_MS);
+    expect(closed).toHaveBeenCalledOnce();
+    asked.mockClear();
+    expect(await countThreadsUsed()).toBe(1);
+  },
+);
 
 test("P11: under a load that never pauses, the index keeps within its bound", async () => {
   const directory = scratch();

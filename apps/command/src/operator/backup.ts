@@ -33,6 +33,7 @@ import { printLines } from "../text/lines.ts";
 import { FileTarget, outputTarget } from "./backup-target.ts";
 import { EPOCH_FLAGS, epochLines } from "./epoch.ts";
 import { bucketLines, checkBucket } from "./files.ts";
+import { noteSpentBytes } from "./spent-buffers.ts";
 import { type Asked, asked, bestStatus, routeTo, statusOfNamed } from "./status.ts";
 
 /** Nodes keep the state hash at multiples of this revision. */
@@ -248,6 +249,7 @@ async function fetchBackup(address: string, from: Asked, target: BackupTarget) {
     for await (const { head, data, crc32 } of call as AsyncIterable<BackupResponse>) {
       if (head === undefined) await writer.add(data, crc32);
       else await writer.begin(head);
+      noteSpentBytes(data.length);
     }
     return writer.finish();
   } catch (cause) {

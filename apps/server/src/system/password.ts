@@ -5,6 +5,7 @@ import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
 import type { PasswordHasher } from "@parley/chat/service";
 import { ParleyError } from "@parley/protocol";
+import { reusingLargeBlocks } from "./allocator.ts";
 import { type Argon2Cost, formatPhc, parsePhc } from "./phc.ts";
 
 /** OWASP's minimum for argon2id (Password Storage Cheat Sheet): 19 MiB, 2 passes, 1 lane. */
@@ -24,16 +25,29 @@ const HASHING = `
  * glibc keeps a hash's memory for the thread that has used it. In Node's pool of 16 threads that
  * would be over 300 MiB, so hashes have threads of their own, and as few as run at once.
  */
-const idle: Worker[] = [];
+const idle: { thread: Worker; timer: NodeJS.Timeout }[] = [];
+const IDLE_MS = 30_000;
+
+function takeThread(): Worker {
+  const newest = idle.pop();
+  clearTimeout(newest?.timer);
+  return newest?.thread ?? new Worker(HASHING, { eval: true, execArgv: [] });
+}
+
+function endOldestThread(): void {
+  void idle.shift()?.thread.terminate();
+}
 
 async function derive(message: string, nonce: Uint8Array, cost: Argon2Cost, tagLength: number) {
   const { memoryKib: memory, passes, parallelism } = cost;
-  const thread = idle.pop() ?? new Worker(HASHING, { eval: true, execArgv: [] });
+  const thread = takeThread();
   thread.ref();
-  thread.postMessage({ message, nonce, parallelism, tagLength, memory, passes });
-  const [hash] = await once(thread, "message");
+  const [hash] = await reusingLargeBlocks(() => {
+    thread.postMessage({ message, nonce, parallelism, tagLength, memory, passes });
+    return once(thread, "message");
+  });
   thread.unref();
-  idle.push(thread);
+  idle.push({ thread, timer: setTimeout(endOldestThread, IDLE_MS).unref() });
   return hash as Uint8Array;
 }
 

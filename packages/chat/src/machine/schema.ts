@@ -63,13 +63,28 @@ function checkVersion(version: number): void {
   invariant(version === SCHEMA_VERSION, `${found}, this program knows ${SCHEMA_VERSION}`);
 }
 
+const LARGE_BLOB_BYTES = 16 * 1024;
+
+/** For a row fresh from SQLite. V8 would let 64 MiB of files pile up before it collects any. */
+function freeLargeBlobs(values: readonly SqlValue[]): void {
+  for (const value of values) {
+    const isLarge = value instanceof Uint8Array && value.length >= LARGE_BLOB_BYTES;
+    if (isLarge) (value.buffer as ArrayBuffer).transfer(0);
+  }
+}
+
 /** The state hash from all stored rows. Verification compares it with the running one. */
 export function recomputeStateHash(db: Connection): string {
   const sum = new HashSum();
   for (const table of REPLICATED_TABLES) {
     const add = (values: SqlValue[]) => sum.add(hashValues(table.tag, values, table.defaults));
     if (table.name === MESSAGES.name) visitMessages(db, add);
-    else for (const values of db.iterate(table.scan())) add(values);
+    else {
+      for (const values of db.iterate(table.scan())) {
+        add(values);
+        freeLargeBlobs(values);
+      }
+    }
   }
   return stateHashOf(readMeta(db), sum);
 }

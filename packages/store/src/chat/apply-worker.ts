@@ -1,6 +1,7 @@
 /** The apply thread: the only one that writes rows to the chat file. */
 import { workerData } from "node:worker_threads";
 import { StorageError } from "../errors.ts";
+import { releaseSpareMemory } from "../spare-memory.ts";
 import { serve } from "../thread.ts";
 import { packBatch, unpackApplyRequest } from "./codec.ts";
 import { ChatFile, type OpenOptions } from "./file.ts";
@@ -46,6 +47,7 @@ const api = {
 };
 export type ApplyApi = typeof api;
 
+releaseSpareMemory({ afterBurst: () => inBackground((file) => file.dropCache()) });
 serve(api, fail, () => inBackground(afterAnswer));
 
 /** Answers with a string if the file is damaged. */

@@ -113,6 +113,11 @@ export class ChatFile {
     return busy === 0 ? "done" : "busy";
   }
 
+  /** The system still has these pages in its own cache, as long as it has room. */
+  dropCache(): void {
+    this.db.exec("PRAGMA shrink_memory");
+  }
+
   close(): void {
     this.db.close();
   }

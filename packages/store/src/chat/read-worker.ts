@@ -3,6 +3,7 @@ import { DatabaseSync } from "node:sqlite";
 import { workerData } from "node:worker_threads";
 import type { ChatAnswer, ChatQuery } from "@parley/chat";
 import { opened, StorageError } from "../errors.ts";
+import { releaseSpareMemory } from "../spare-memory.ts";
 import { serve } from "../thread.ts";
 import { packAnswer, unpackQuery } from "./codec.ts";
 import { fitsHash, markSuspect, passes, READ_ONLY, withDatabase } from "./verify.ts";
@@ -52,6 +53,7 @@ const api = {
 };
 export type ReadApi = typeof api;
 
+releaseSpareMemory({ afterBurst: () => db?.exec("PRAGMA shrink_memory") });
 serve(api, (cause) => {
   const error = StorageError.from(cause, path, "reading the chat file");
   if (error.kind === "corrupt") markSuspect(path, error.message);

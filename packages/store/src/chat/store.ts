@@ -28,12 +28,11 @@ import type { ApplyApi } from "./apply-worker.ts";
 import { BackgroundCheck } from "./background-check.ts";
 import { packApplyRequest, packQuery, unpackAnswer, unpackBatch } from "./codec.ts";
 import type { OpenOptions } from "./file.ts";
-import type { ReadApi } from "./read-worker.ts";
+import { Readers } from "./readers.ts";
 import { SnapshotFiles } from "./snapshots/store.ts";
 import { markSuspect, needsCheck } from "./verify.ts";
 
 const APPLY_WORKER = new URL("./apply-worker.ts", import.meta.url);
-const READ_WORKER = new URL("./read-worker.ts", import.meta.url);
 /** Each round of a checkpoint moves what was applied during the one before, so less and less. */
 const CHECKPOINT_ROUNDS = 3;
 /** With a WAL this long, apply waits for the checkpoint (P11). */
@@ -60,15 +59,7 @@ export class SqliteChatStore implements ChatStore {
   private readonly options: SqliteChatStoreOptions;
   private readonly health: Health = {};
   private readonly applier: Thread<ApplyApi>;
-  /** `first` loads its code while the file is opened. The others start when they are needed. */
-  private readonly readers: {
-    first: Thread<ReadApi>;
-    second?: Thread<ReadApi>;
-    /** However long a search takes, no other read waits for it. */
-    search?: Thread<ReadApi>;
-    /** Nor for an operator who has all rows hashed. */
-    hash?: Thread<ReadApi>;
-  };
+  private readonly readers: Readers;
   private path: string;
   private isOpen = false;
   /** Something was answered that readers may not see yet. */
@@ -76,7 +67,6 @@ export class SqliteChatStore implements ChatStore {
   private committed: Promise<void> | undefined;
   /** The checkpoints under way, one after the other. Never rejects. */
   private checkpointing: Promise<void> | undefined;
-  private isFirstMovingWal = false;
   private longReads = 0;
   /** Apply has gone on behind a long read, where it would have waited for the checkpoint. */
   private isWalOverlong = false;
@@ -88,7 +78,7 @@ export class SqliteChatStore implements ChatStore {
     this.options = options;
     this.path = `${dbPath}-chat`;
     this.applier = new Thread(APPLY_WORKER, module, this.path, this.health);
-    this.readers = { first: new Thread(READ_WORKER, module, this.path, this.health) };
+    this.readers = new Readers(module, this.path, this.health);
     const how = { dbPath, module, verifyBytesMax, pagesMax };
     this.snapshots = new SnapshotFiles(how, (read) => this.longRead(read));
   }
@@ -142,33 +132,13 @@ export class SqliteChatStore implements ChatStore {
     if (this.isAhead) this.committed = this.applier.call("commit");
     this.isAhead = false;
     await this.committed;
-    const [reader, packed] = [this.readerFor(query), packQuery(query)];
-    const ask = () =>
-      packed instanceof ArrayBuffer ? reader.callBare(packed) : reader.call("read", packed);
-    return unpackAnswer(await (query.kind === "recompute-hash" ? this.longRead(ask) : ask()));
-  }
-
-  private readerFor(query: ChatQuery): Thread<ReadApi> {
     if (!this.isOpen) throw StorageError.closed(this.path);
-    if (query.kind === "recompute-hash") return this.startReader("hash");
-    if (query.kind === "operation" && query.operation === "search")
-      return this.startReader("search");
-    const { first } = this.readers;
-    if (!this.isFirstMovingWal && first.callsPending === 0) return first;
-    const second = this.startReader("second");
-    const isFirstBusier = this.isFirstMovingWal || first.callsPending > second.callsPending;
-    // Loading a thread's code takes far longer than the read that is ahead.
-    return isFirstBusier && second.hasAnswered ? second : first;
-  }
-
-  /** Starts it only once. */
-  private startReader(role: "second" | "search" | "hash"): Thread<ReadApi> {
-    if (this.readers[role] === undefined) {
-      this.readers[role] = new Thread(READ_WORKER, this.options.module, this.path, this.health);
-      // A failure also rejects the read that follows.
-      this.readers[role].call("open", this.path).catch(() => {});
-    }
-    return this.readers[role];
+    const packed = packQuery(query);
+    const ask = () => {
+      const reader = this.readers.threadFor(query);
+      return packed instanceof ArrayBuffer ? reader.callBare(packed) : reader.call("read", packed);
+    };
+    return unpackAnswer(await (query.kind === "recompute-hash" ? this.longRead(ask) : ask()));
   }
 
   stateHash(atIndex: number): ReturnType<ChatStore["stateHash"]> {
@@ -218,9 +188,7 @@ export class SqliteChatStore implements ChatStore {
     await after;
     for (let round = 0; round < CHECKPOINT_ROUNDS; round++) {
       await this.applier.call("commit");
-      this.isFirstMovingWal = true;
-      await this.readers.first.call("checkpoint");
-      this.isFirstMovingWal = false;
+      await this.readers.checkpoint();
     }
     this.noteDurable(await this.applier.call("checkpoint"));
     return this.durableApplied;
@@ -254,13 +222,12 @@ export class SqliteChatStore implements ChatStore {
   }
 
   async close(): Promise<void> {
-    const { hash, ...readers } = this.readers;
-    await Promise.all([this.checking?.stop(), hash?.leave(), this.snapshots.close()]);
+    await Promise.all([this.checking?.stop(), this.readers.stopHashing(), this.snapshots.close()]);
     await this.checkpointing;
     // The next start can then tell an older chat file from this one.
     if (this.isOpen) await this.checkpoint().catch(() => {});
     this.isOpen = false;
-    await Promise.all(Object.values(readers).map((reader) => reader.close()));
+    await this.readers.close();
     // The last connection moves the WAL into the main file, so it must be the writing one.
     await this.applier.close();
   }
@@ -303,7 +270,7 @@ export class SqliteChatStore implements ChatStore {
     }
     this.durableApplied = 0;
     this.noteDurable(found.durableApplied);
-    await Promise.all(Object.values(this.readers).map((reader) => reader.call("open", path)));
+    await this.readers.open(path);
     this.isOpen = true;
     return found.state;
   }

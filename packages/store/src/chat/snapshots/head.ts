@@ -1,12 +1,12 @@
 /** A snapshot's head says what it is. Here that is found out from its file, and compared. */
 import { createHash } from "node:crypto";
-import { fstatSync, fsyncSync } from "node:fs";
+import { fstatSync, fsyncSync, readSync } from "node:fs";
 import type { DatabaseSync } from "node:sqlite";
 import type { ChatMachine } from "@parley/chat/machine";
 import type { SnapshotHead } from "@parley/cluster/ports";
 import { decodeConfState, encodeConfiguration } from "../../conf-state-codec.ts";
 import { StorageError } from "../../errors.ts";
-import { readAt, syncDirectoryOf, withFile } from "../../files.ts";
+import { syncDirectoryOf, withFile } from "../../files.ts";
 import { type ChatModule, openVerified } from "../verify.ts";
 
 type SnapshotState = Pick<SnapshotHead, "index" | "term" | "confState" | "stateHash">;
@@ -33,7 +33,10 @@ export function hashAndSync(path: string): Pick<SnapshotHead, "bytes" | "sha256"
     fsyncSync(fd);
     const hash = createHash("sha256");
     const bytes = fstatSync(fd).size;
-    for (let at = 0; at < bytes; at += BLOCK_BYTES) hash.update(readAt(fd, at, BLOCK_BYTES));
+    const block = Buffer.allocUnsafe(BLOCK_BYTES);
+    for (let read = readSync(fd, block); read > 0; read = readSync(fd, block)) {
+      hash.update(block.subarray(0, read));
+    }
     syncDirectoryOf(path);
     return { bytes, sha256: new Uint8Array(hash.digest()) };
   });

@@ -1,10 +1,12 @@
-/** Snapshots of the chat file behind their port. The work is done in `worker.ts`. */
+/** Snapshots of the chat file behind their port. They are made and received in `worker.ts`. */
 import { statSync } from "node:fs";
+import { open, rm } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import type { SnapshotHead, SnapshotPiece, SnapshotStore } from "@parley/cluster/ports";
 import { wholeBuffer } from "../../bytes.ts";
 import { StorageError } from "../../errors.ts";
-import { incomingPath } from "../../files.ts";
+import { incomingPath, snapshotPath } from "../../files.ts";
+import { OnDemandThread } from "../../on-demand-thread.ts";
 import { Thread } from "../../thread.ts";
 import type { LongRead } from "../background-check.ts";
 import type { SnapshotApi, SnapshotOptions } from "./worker.ts";
@@ -14,8 +16,10 @@ const WORKER = new URL("./worker.ts", import.meta.url);
 export class SnapshotFiles implements SnapshotStore {
   private readonly options: SnapshotOptions;
   private readonly longRead: LongRead;
-  /** Most nodes never need the thread. */
-  private started: Thread<SnapshotApi> | undefined;
+  private readonly receiver = new OnDemandThread(
+    () => this.newThread(),
+    () => this.incomingChangedMs() !== undefined,
+  );
   private readonly making = new Set<Thread<SnapshotApi>>();
   private lastSeenMs: number | undefined;
 
@@ -42,13 +46,18 @@ export class SnapshotFiles implements SnapshotStore {
     }
   }
 
-  async read(snapshotId: string, offset: number, length: number): Promise<SnapshotPiece> {
-    const bytes = new Uint8Array(await this.thread.call("read", snapshotId, offset, length));
-    return { bytes, crc32: crc32(bytes) };
+  read(snapshotId: string, offset: number, length: number): Promise<SnapshotPiece> {
+    return this.withOutgoing(snapshotId, "read", async (path) => {
+      await using file = await open(path);
+      const bytes = new Uint8Array(length);
+      const { bytesRead } = await file.read(bytes, 0, length, offset);
+      if (length > 0 && bytesRead === length) return { bytes, crc32: crc32(bytes) };
+      throw StorageError.at("corrupt", path, `it ends before ${offset + length}`);
+    });
   }
 
   remove(snapshotId: string): Promise<void> {
-    return this.thread.call("remove", snapshotId);
+    return this.withOutgoing(snapshotId, "remove", (path) => rm(path, { force: true }));
   }
 
   receive(head: SnapshotHead): Promise<number> {
@@ -79,12 +88,26 @@ export class SnapshotFiles implements SnapshotStore {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.started?.close(), ...[...this.making].map((one) => one.leave())]);
+    await Promise.all([this.receiver.end("close"), ...[...this.making].map((one) => one.leave())]);
   }
 
   private get thread(): Thread<SnapshotApi> {
-    this.started ??= this.newThread();
-    return this.started;
+    return this.receiver.use();
+  }
+
+  /** No failure of one snapshot is final for the store. */
+  private async withOutgoing<Result>(
+    snapshotId: string,
+    doing: string,
+    use: (path: string) => Promise<Result>,
+  ): Promise<Result> {
+    const { dbPath } = this.options;
+    try {
+      return await use(snapshotPath(dbPath, snapshotId));
+    } catch (cause) {
+      const { file, message } = StorageError.from(cause, dbPath, `snapshot ${doing}`);
+      throw new StorageError("invalid", file, message);
+    }
   }
 
   private newThread(): Thread<SnapshotApi> {

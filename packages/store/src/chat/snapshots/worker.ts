@@ -1,8 +1,8 @@
-/** A snapshot thread: makes a snapshot, or hands out their bytes and receives those of peers. */
+/** A snapshot thread: makes a snapshot, or receives one from a peer. */
 import { workerData } from "node:worker_threads";
 import type { SnapshotHead, SnapshotPiece } from "@parley/cluster/ports";
 import { StorageError } from "../../errors.ts";
-import { readAt, removeWithSidecars, snapshotPath, withFile } from "../../files.ts";
+import { removeWithSidecars, snapshotPath } from "../../files.ts";
 import { serve } from "../../thread.ts";
 import { ChatFileDamage, loadChat, markSuspect, READ_ONLY, withDatabase } from "../verify.ts";
 import { hashAndSync, verifyContent } from "./head.ts";
@@ -60,18 +60,9 @@ function making<Result>(
   }
 }
 
-function read(snapshotId: string, offset: number, length: number): ArrayBuffer {
-  const path = snapshotPath(dbPath, snapshotId);
-  const bytes = withFile(path, "r", (fd) => readAt(fd, offset, length));
-  if (bytes.length > 0 && bytes.length === bytes.buffer.byteLength) return bytes.buffer;
-  throw StorageError.at("corrupt", path, `it ends before ${offset + length}`);
-}
-
 const api = {
   copy,
   seal,
-  read,
-  remove: (snapshotId: string) => removeWithSidecars(snapshotPath(dbPath, snapshotId)),
   receive: (head: SnapshotHead) => incoming.begin(head),
   write: (offset: number, piece: SnapshotPiece) => incoming.write(offset, piece),
   finish: (head: SnapshotHead) => incoming.finish(head),

@@ -1,0 +1,86 @@
+/** The read threads. A small team needs one. Others start when reads wait, and end when idle. */
+import type { ChatQuery } from "@parley/chat";
+import { OnDemandThread } from "../on-demand-thread.ts";
+import { type Health, Thread } from "../thread.ts";
+import type { ReadApi } from "./read-worker.ts";
+
+const WORKER = new URL("./read-worker.ts", import.meta.url);
+/** A read that finds the first thread busy for this long without a break starts another. */
+export const BUSY_MS_MAX = 100;
+
+export class Readers {
+  /** Loads its code while the file is opened. */
+  readonly first: Thread<ReadApi>;
+  private readonly second = new OnDemandThread(() => this.startAnother());
+  /** Takes all searches, once one of them has held up another read. */
+  private readonly search = new OnDemandThread(() => this.startAnother());
+  /** For an operator who has all rows hashed, which can take minutes. */
+  private readonly hash = new OnDemandThread(() => this.startAnother());
+  private readonly module: string | undefined;
+  private readonly health: Health;
+  private path: string;
+  private isFirstMovingWal = false;
+  /** When the first thread last had nothing to do, and whether it was given a search since. */
+  private busySinceMs = 0;
+  private hasSearched = false;
+
+  constructor(module: string | undefined, path: string, health: Health) {
+    this.module = module;
+    this.path = path;
+    this.health = health;
+    this.first = new Thread(WORKER, module, path, health);
+  }
+
+  async open(path: string): Promise<void> {
+    this.path = path;
+    const threads = [this.first, this.second.running, this.search.running, this.hash.running];
+    await Promise.all(threads.map((thread) => thread?.call("open", path)));
+  }
+
+  /** Only hashing waits for a thread's start, which takes far longer than any other read. */
+  threadFor(query: ChatQuery): Thread<ReadApi> {
+    if (query.kind === "recompute-hash") return this.hash.use();
+    const isSearch = query.kind === "operation" && query.operation === "search";
+    if (isSearch && this.search.running?.hasAnswered) return this.search.use();
+    if (this.first.callsPending > 0 && performance.now() - this.busySinceMs >= BUSY_MS_MAX) {
+      (this.hasSearched && !this.search.running?.hasAnswered ? this.search : this.second).use();
+    }
+    return !isSearch && this.isSecondFreer() ? this.second.use() : this.useFirst(isSearch);
+  }
+
+  async checkpoint(): Promise<void> {
+    this.isFirstMovingWal = true;
+    await this.useFirst(false).call("checkpoint");
+    this.isFirstMovingWal = false;
+  }
+
+  stopHashing(): Promise<void> {
+    return this.hash.end("leave");
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.first.close(), this.second.end("close"), this.search.end("close")]);
+  }
+
+  private isSecondFreer(): boolean {
+    const second = this.second.running;
+    if (!second?.hasAnswered) return false;
+    return this.isFirstMovingWal || this.first.callsPending > second.callsPending;
+  }
+
+  private useFirst(isSearch: boolean): Thread<ReadApi> {
+    if (this.first.callsPending === 0) {
+      this.busySinceMs = performance.now();
+      this.hasSearched = false;
+    }
+    this.hasSearched ||= isSearch;
+    return this.first;
+  }
+
+  private startAnother(): Thread<ReadApi> {
+    const thread = new Thread<ReadApi>(WORKER, this.module, this.path, this.health);
+    // A failure also rejects the read that follows.
+    thread.call("open", this.path).catch(() => {});
+    return thread;
+  }
+}
