@@ -16,6 +16,7 @@ import { growth } from "./parts/growth.ts";
 import { hostile } from "./parts/hostile.ts";
 import { idle } from "./parts/idle.ts";
 import { large } from "./parts/large.ts";
+import { limit, memory } from "./parts/memory.ts";
 import { moving } from "./parts/moving.ts";
 import { overload } from "./parts/overload.ts";
 import type { Part, Report } from "./parts/part.ts";
@@ -39,6 +40,8 @@ const PARTS: Record<string, Part> = {
   costs,
   floods,
   idle,
+  memory,
+  limit,
   failover,
   cable,
   regions,
