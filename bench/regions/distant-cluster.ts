@@ -147,7 +147,8 @@ export class DistantCluster implements AsyncDisposable {
     for (;;) {
       const answer = await Promise.all(ids.map((id) => this.ask(id, "status"))).catch(String);
       if (typeof answer !== "string" && isDone(answer)) return answer;
-      if (performance.now() > deadlineMs)
+      const hasCrashed = ids.some((id) => this.#nodes.get(id)?.child.exitCode !== null);
+      if (hasCrashed || performance.now() > deadlineMs)
         throw new Error(
           `stuck at ${JSON.stringify(answer)}\n${this.#servers.output.slice(-3_000)}`,
         );

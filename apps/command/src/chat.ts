@@ -13,7 +13,8 @@ import { type BellChoice, NOTIFY, saveNotifyChoice } from "./terminal/kept.ts";
 import type { SlashCommand } from "./terminal/slash.ts";
 import { slash } from "./terminal/slash.ts";
 
-const STATUS_TIMEOUT_MS = 2_000;
+/** Enough for a new connection to another continent that loses a packet. */
+const STATUS_TIMEOUT_MS = 5_000;
 
 const NOTIFY_TEXTS: Readonly<Record<BellChoice, string>> = {
   none: "the bell is off",

@@ -12,6 +12,7 @@ export * from "./limits.ts";
 export * from "./message-of.ts";
 export * from "./notifications.ts";
 export type { Codec, Operation, OperationName, RequestOf, ResponseOf } from "./operation.ts";
+export { cheaperLeaders } from "./placement.ts";
 export * from "./quiet-hours.ts";
 export * from "./renewed.ts";
 export * from "./role-name.ts";

@@ -292,7 +292,7 @@ async function expectQuietStatus(machine: number): Promise<void> {
   const { output } = await succeed(machine, "status");
   expect(output.match(/^n\d .* \d+\.\d+\.\d+\S* +ok$/gm), output).toHaveLength(3);
   const usual =
-    /^(leader n\d|cluster |last backup|https: .* valid|sealing secret: ok|node |n\d {2})/;
+    /^(leader n\d|cluster |last backup|https: .* valid|sealing secret: ok|round trips: (at most|n1–n2) \d|network time of a send: (at most|through n1) \d|node |n\d {2})/;
   const lines = output.trim().split("\n");
   expect(lines.filter((line) => !usual.test(line))).toEqual([]);
 }

@@ -18,7 +18,7 @@ const SYNCS = 21;
 
 export const commands: Commands = {
   "cluster doctor": asOperator({
-    help: "check fault tolerance, ports, DNS, certificates, clocks, settings, the disk, backups and outside services",
+    help: "check fault tolerance, ports, DNS, certificates, clocks, settings, the disk, backups, outside services and round trips",
     async run(flags, print) {
       const from = asked(flags);
       const status = await shownStatus(from);
@@ -31,13 +31,17 @@ export const commands: Commands = {
       const { findings } = reportOf(status, { names, closedPorts, ...disk });
       for (const text of ownMembershipProblems(from, status))
         findings.push({ check: "this machine", ok: false, text });
-      const line = ({ check, ok, text }: Finding) =>
-        `${ok ? pc.green("ok  ") : pc.red("FAIL")} ${check}: ${printable(text)}`;
+      const line = (one: Finding) => `${verdictOf(one)} ${one.check}: ${printable(one.text)}`;
       print({ findings }, ...findings.map(line));
       if (!findings.every(({ ok }) => ok)) process.exitCode = ExitCode.failure;
     },
   }),
 };
+
+function verdictOf({ ok, warning }: Finding): string {
+  if (!ok) return pc.red("FAIL");
+  return warning ? pc.yellow("warn") : pc.green("ok  ");
+}
 
 async function probeDisk(folder: string): Promise<Probed> {
   const path = join(folder, `doctor-${randomUUID()}.tmp`);

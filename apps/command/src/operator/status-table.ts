@@ -5,6 +5,7 @@ import { pc } from "@parley/platform/colours";
 import { type Member, MemberRole, roleName, type StatusResponse } from "@parley/protocol";
 import {
   backupProblems,
+  describeDistances,
   diskProblems,
   healthOf,
   lastBackupAtMs,
@@ -184,6 +185,12 @@ function httpsLines({ httpsCertificates, timeMs }: StatusResponse): string[] {
   });
 }
 
+function distanceLines(status: StatusResponse): string[] {
+  const described = describeDistances(status);
+  if (described === undefined) return [];
+  return [`round trips: ${described.roundTrips}`, `network time of a send: ${described.sends}`];
+}
+
 const TRIAL = "trial restore: it sends no email, push or app event, and writes no backup";
 
 /** Without the HTTP addresses and the versions, the table fits in 80 columns. */
@@ -214,6 +221,7 @@ export function statusLines(status: StatusResponse, { withHttp = true } = {}): r
     ),
     ...nonMemberLines(status),
     ...(status.joint ? [pc.yellow("a membership change is in progress")] : []),
+    ...distanceLines(status),
     ...formatTable(members, columns),
   ];
 }

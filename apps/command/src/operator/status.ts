@@ -3,7 +3,7 @@
 import { isLoopback, parseAddress } from "@parley/platform/addresses";
 import { ExitCode } from "@parley/platform/exit-codes";
 import { type Member, ParleyError, type StatusResponse } from "@parley/protocol";
-import { nameProblems } from "@parley/protocol/health";
+import { longestRoundTripMs, nameProblems } from "@parley/protocol/health";
 import { askAnyStatus, askStatus } from "../connect/cluster-client.ts";
 import { asOperator } from "../connect/kinds.ts";
 import type { CommonFlags } from "../connect/options.ts";
@@ -25,6 +25,8 @@ import { withNewerViews } from "./newer-views.ts";
 import { problemLine, statusLines } from "./status-table.ts";
 
 const ATTEMPT_TIMEOUT_MS = 2_000;
+/** TCP, TLS, HTTP/2 and the call take one each, and a lost packet takes more. */
+const ATTEMPT_ROUND_TRIPS = 8;
 
 export const commands: Commands = {
   "cluster status": asOperator({
@@ -89,6 +91,11 @@ export function routeTo({ address, httpAddress }: Member, servers: readonly stri
   return areByName(servers) ? httpAddress : address;
 }
 
+/** How long to wait for a further member, which may be down. */
+function attemptTimeoutMs({ members }: StatusResponse): number {
+  return ATTEMPT_TIMEOUT_MS + Math.round(ATTEMPT_ROUND_TRIPS * longestRoundTripMs(members));
+}
+
 /** The first answer. If this machine's server gives none, the other members are asked (P16). */
 async function firstStatus(from: Asked, timeoutMs: number): Promise<StatusResponse> {
   const { servers, trust, own } = from;
@@ -115,7 +122,7 @@ async function firstStatus(from: Asked, timeoutMs: number): Promise<StatusRespon
  */
 export async function bestStatus(from: Asked, timeoutMs = from.timeoutMs): Promise<StatusResponse> {
   const first = await firstStatus(from, timeoutMs);
-  const briefly = { ...from, timeoutMs: Math.min(timeoutMs, ATTEMPT_TIMEOUT_MS) };
+  const briefly = { ...from, timeoutMs: Math.min(timeoutMs, attemptTimeoutMs(first)) };
   const ask = async (member: Member) => {
     if (member.id === first.nodeId) return first;
     const view = await askStatus(routeTo(member, from.servers), briefly);
@@ -144,7 +151,7 @@ export async function statusOfNamed(from: Asked): Promise<StatusResponse | undef
 /** A removed server that is asked alone reports its removal itself. */
 export async function shownStatus(from: Asked): Promise<StatusResponse> {
   const status = await bestStatus(from);
-  const named = await statusOfNamed({ ...from, timeoutMs: ATTEMPT_TIMEOUT_MS });
+  const named = await statusOfNamed({ ...from, timeoutMs: attemptTimeoutMs(status) });
   return named?.removed === true ? named : status;
 }
 

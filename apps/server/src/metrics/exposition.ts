@@ -60,9 +60,12 @@ export const HELP = {
   log_compactions_total: "Log compactions",
   member_lag_entries: "Entries behind the leader's commit index; exact on the leader",
   member_last_contact_seconds: "Time since this node last heard from the member",
+  member_round_trip_seconds: "Round trip from this node to the member; absent while unknown",
   member_healthy: "1 if the member is reachable and keeping up",
   member_diverged: "1 if the member has stopped serving, because its history differs",
   member_voter: "1 if the member votes, 0 for a learner",
+  write_cost_seconds:
+    "What the network between the members adds to a write through this node; absent while unknown",
   non_members: "Servers that are configured or ask to join, but have not been added",
   queue_depth: "Items queued on this node, by kind",
   refusals_total: "Refused or failed requests, by reason",
@@ -100,6 +103,7 @@ export const LABELS: { readonly [name in Name]?: readonly string[] } = {
   setting_differs: ["setting"],
   member_lag_entries: ["member"],
   member_last_contact_seconds: ["member"],
+  member_round_trip_seconds: ["member"],
   member_healthy: ["member"],
   member_diverged: ["member"],
   member_voter: ["member"],
@@ -156,10 +160,12 @@ function sampleNode(sample: Sample, node: NodeMetrics): void {
   sample("queue_depth", node.pendingWrites, { queue: "writes" });
   sample("queue_depth", node.pendingReads, { queue: "reads" });
   for (const [reason, count] of node.refusals) sample("refusals_total", count, { reason });
-  for (const { id, lag, lastContactMs, healthy, isVoter, diverged } of node.members) {
+  sample("write_cost_seconds", node.writeCostUs && node.writeCostUs / 1e6);
+  for (const { id, lag, lastContactMs, healthy, isVoter, diverged, roundTripUs } of node.members) {
     const member = String(id);
     sample("member_lag_entries", lag, { member });
     sample("member_last_contact_seconds", seconds(lastContactMs), { member });
+    sample("member_round_trip_seconds", roundTripUs && roundTripUs / 1e6, { member });
     sample("member_healthy", healthy ? 1 : 0, { member });
     sample("member_diverged", diverged ? 1 : 0, { member });
     sample("member_voter", isVoter ? 1 : 0, { member });

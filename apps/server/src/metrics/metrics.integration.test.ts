@@ -49,6 +49,7 @@ describe("/metrics", () => {
     expect(value("parley_commit_index")).toBe(value("parley_applied_index"));
     expect(value('parley_member_lag_entries{member="1"}')).toBe(0);
     expect(value('parley_member_healthy{member="1"}')).toBe(1);
+    expect(value("parley_write_cost_seconds")).toBe(0);
     expect(value("parley_sessions")).toBe(1);
     expect(value("parley_connections")).toBe(1);
     expect(value("parley_http_connections")).toBeGreaterThanOrEqual(1);

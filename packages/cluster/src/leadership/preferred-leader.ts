@@ -2,6 +2,7 @@
 // for a while. A higher priority is better, and among equals a place where writes are cheaper. A
 // server whose clock is off ranks below all others.
 
+import { cheaperLeaders } from "@parley/protocol";
 import type { RawNode } from "@parley/raft";
 import type { Members } from "../membership/members.ts";
 import { isVoter, roleOf } from "../membership/membership.ts";
@@ -10,7 +11,6 @@ import { NEARBY_MS, type RoundTrips } from "../peers/round-trips.ts";
 import type { ClusterClock } from "../time/cluster-clock.ts";
 import { Interval, Streaks } from "../time/timers.ts";
 import type { Leadership } from "./leadership.ts";
-import { cheaperLeaders } from "./placement.ts";
 
 const STEADY_MS = 3_000;
 /** For so long a server must have been the cheaper leader, without a break. */

@@ -6,6 +6,7 @@ export type ClusterMetrics = Readonly<ReturnType<typeof metricsOf>>;
 
 export function metricsOf(node: RunningNode) {
   const { leaderId, nodeId, term, hasQuorum, staleMs, members, nonMembers } = node.status.now();
+  const self = members.find(({ id }) => id === nodeId);
   return {
     isLeader: leaderId === nodeId,
     /** 0 = none known. */
@@ -22,8 +23,10 @@ export function metricsOf(node: RunningNode) {
       lastContactMs,
       healthy,
       diverged,
+      roundTripUs: self?.roundTrips.find(({ peerId }) => healthy && peerId === id)?.durationUs,
       isVoter: role !== MemberRole.MEMBER_ROLE_LEARNER,
     })),
+    writeCostUs: self?.writeCostUs,
     nonMembers: nonMembers.length,
     leadersSeen: node.leadership.leadersSeen,
     stalls: node.driver.ticker.stalls,

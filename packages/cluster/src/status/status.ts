@@ -11,8 +11,9 @@ import {
   type ServerRecord,
   type StatusResponse,
 } from "@parley/protocol";
+import { withWriteCosts } from "@parley/protocol/health";
 import type { RawNode, StateType } from "@parley/raft";
-import type { ClusterConfig } from "../config.ts";
+import { type ClusterConfig, type ClusterTuning, electionMsOf } from "../config.ts";
 import { DOUBT_MS } from "../integrity/doubt.ts";
 import type { Integrity } from "../integrity/integrity.ts";
 import type { StateCheck } from "../integrity/state-check.ts";
@@ -48,6 +49,7 @@ const PROBLEM_LENGTH_MAX = 1_000;
 
 interface Needs {
   readonly config: Pick<ClusterConfig, "stateVersion" | "version">;
+  readonly tuning: ClusterTuning;
   readonly clock: MonotonicClock;
   readonly time: Pick<ClusterClock, "wallMs" | "clockOf">;
   readonly logger: Logger;
@@ -197,7 +199,7 @@ export class Status {
   }
 
   now(): StatusResponse {
-    const { raft, members, liveness, view, ports, time } = this.#node;
+    const { raft, members, liveness, view, ports, time, tuning } = this.#node;
     const { clusterId, term, hasQuorum, staleMs } = view.now();
     // A node that hears its leader, but can't answer, gets no entries.
     const cutOffMs = this.#brokenLinks.brokenMs(raft.id, raft.lead);
@@ -205,7 +207,7 @@ export class Status {
     const servers = members.servers();
     const commits = servers.map(({ raftId }) => liveness.reportOf(raftId)?.commitIndex ?? 0);
     const commit = Math.max(raft.commit, ...commits);
-    return {
+    return withWriteCosts({
       clusterId,
       leaderId: members.nodeIdOf(raft.lead),
       term,
@@ -221,7 +223,8 @@ export class Status {
       httpsCertificates: [],
       managed: false,
       nonMembers: this.#node.nonMembers.now(),
-    };
+      fixedElectionTimeoutMs: tuning.isElectionTimeoutFixed ? electionMsOf(tuning) : undefined,
+    });
   }
 
   #member(server: ServerRecord, matchIndex: number, commit: number): Member {

@@ -1,6 +1,7 @@
 // The checks of `parley cluster doctor`, which the console shows too.
 import type { Member, StatusResponse } from "../generated/parley/v1/cluster_messages.ts";
 import type { ClusterReport, Finding } from "../generated/parley/v1/console.ts";
+import { describeDistances, priorityWarnings, timingWarnings } from "./distance.ts";
 import { toleranceOf } from "./fault-tolerance.ts";
 import {
   diskProblems,
@@ -48,6 +49,7 @@ export function reportOf(status: StatusResponse, probed: Probed): ClusterReport 
     disks,
     backups,
     outsideServices,
+    distance,
   ];
   const servers = status.members.map((member) => ({
     id: member.id,
@@ -224,4 +226,16 @@ function outsideServices({ dependencies }: StatusResponse): Finding[] {
       failingSinceMs > 0 && kind !== "https" && `${botName || kind}: ${lastError}`,
   );
   return findings("outside services", problems, "None is failing.");
+}
+
+/** An operator may have reasons for a costly setting, so that is no failure. */
+function distance(status: StatusResponse): Finding[] {
+  const described = describeDistances(status);
+  if (described === undefined) return [];
+  const times = `Round trips: ${described.roundTrips}. Network time of a send: ${described.sends}.`;
+  const warnings = [...timingWarnings(status), ...priorityWarnings(status)];
+  return [
+    { check: "distance", ok: true, text: exceptFor(silentIn(status), times) },
+    ...warnings.map((text) => ({ check: "distance", ok: true, warning: true, text })),
+  ];
 }

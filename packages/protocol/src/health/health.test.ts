@@ -1,7 +1,13 @@
 // P16 in memory: the rare cases. tests/e2e/cluster/reports.test.ts has the faults of real servers.
 import { expect, test } from "vitest";
 import { Member, MemberRole, MemberStorage, messageOf, StatusResponse } from "../index.ts";
-import { nameProblems, type ProbedAddress, reportOf, toleranceOf } from "./index.ts";
+import {
+  nameProblems,
+  type ProbedAddress,
+  reportOf,
+  toleranceOf,
+  withWriteCosts,
+} from "./index.ts";
 
 const { MEMBER_ROLE_VOTER, MEMBER_ROLE_LEARNER, MEMBER_ROLE_WITNESS } = MemberRole;
 const WITNESS = { role: MEMBER_ROLE_WITNESS, targetRole: MEMBER_ROLE_WITNESS };
@@ -76,4 +82,48 @@ test("an ok names the members that it can't vouch for", () => {
 test("a witness vouches for no name or certificate", () => {
   const { findings } = reportOf({ ...statusOf([{}, {}, WITNESS]), nodeId: 3 }, {});
   expect(findings.find(({ check }) => check === "DNS and HTTPS")).toMatchObject({ ok: false });
+});
+
+/** Members at these points of a line, in milliseconds of round trip. */
+function placedAt(points: number[], changes: Partial<Member>[] = []) {
+  const members = points.map((own, at) => ({
+    roundTrips: points
+      .map((other, peer) => ({ peerId: peer + 1, durationUs: Math.abs(own - other) * 1_000 }))
+      .toSpliced(at, 1),
+    ...changes[at],
+  }));
+  return statusOf(members);
+}
+
+const distanceIn = (status: StatusResponse) =>
+  reportOf(withWriteCosts(status), {}).findings.filter(({ check }) => check === "distance");
+const FAR_LEADER = [200, 0, 4];
+const UNMEASURED = { roundTrips: [] };
+
+test.each<[string, StatusResponse, RegExp]>([
+  ["one room", placedAt([0, 0.2, 0.4]), /trips: at most 1 ms\. .*send: at most 1 ms\.$/],
+  ["regions", placedAt(FAR_LEADER), /n2–n3 4 ms\. .*n1 196 ms, through n2 396 ms, through n3 392/],
+  ["a witness", placedAt(FAR_LEADER, [{}, {}, WITNESS]), /through n2 396 ms\.$/],
+  ["the near voter is down", placedAt([0, 4, 200], [{}, DOWN]), /through n1 200 ms.* n2 could not/],
+  ["older releases", statusOf([OLDER, OLDER, OLDER]), /trips: unknown\. .*send: unknown\.$/],
+  ["two older", placedAt([0, 4, 200], [UNMEASURED, UNMEASURED]), /n1–n2 unknown.*send: unknown/],
+  ["no majority", { ...placedAt(FAR_LEADER), hasQuorum: false }, /send: unknown\.$/],
+])("distance: %s", (_, status, text) => {
+  expect(distanceIn(status)).toMatchObject([{ ok: true, text: expect.stringMatching(text) }]);
+});
+
+const PREFERRED = { priority: 1 };
+const FIXED = { fixedElectionTimeoutMs: 1_000 };
+
+test.each<[string, StatusResponse, RegExp[]]>([
+  ["a far preferred leader", placedAt(FAR_LEADER, [PREFERRED]), [/328 ms .* n3 it would be 71 ms/]],
+  ["a near preferred leader", placedAt([0, 4, 200], [PREFERRED]), []],
+  ["equal priorities", placedAt(FAR_LEADER, [PREFERRED, PREFERRED, PREFERRED]), []],
+  ["a short timeout", { ...placedAt(FAR_LEADER), ...FIXED }, [/is 1000, but voters are 200 ms/]],
+  ["the same on one continent", { ...placedAt([0, 20, 40]), ...FIXED }, []],
+  ["a far replica", { ...placedAt([0, 300], [{}, { role: MEMBER_ROLE_LEARNER }]), ...FIXED }, []],
+])("settings at a distance: %s", (_, status, texts) => {
+  expect(distanceIn(status).filter(({ warning }) => warning)).toMatchObject(
+    texts.map((text) => ({ ok: true, text: expect.stringMatching(text) })),
+  );
 });

@@ -35,8 +35,11 @@ const checkNames = (): Readonly<Record<string, string>> => ({
   settings: t("check.settings"),
   disk: t("check.disks"),
   backups: t("check.backups"),
+  distance: t("check.distance"),
   outside_services: t("dependency.title"),
 });
+
+const isFine = ({ ok, warning }: Report["findings"][number]): boolean => ok && !warning;
 
 /** A server without a majority can't tell whether the others are down (P16). */
 export function outageText({ servers, serversUp, staleMs }: Overview): string {
@@ -86,8 +89,8 @@ function LiveReport() {
           ))}
         </tbody>
       </table>
-      <Findings title={t("servers.attention")} findings={findings.filter(({ ok }) => !ok)} />
-      <Findings title={t("servers.passed")} findings={findings.filter(({ ok }) => ok)} />
+      <Findings title={t("servers.attention")} findings={findings.filter((one) => !isFine(one))} />
+      <Findings title={t("servers.passed")} findings={findings.filter(isFine)} />
     </>
   );
 }
@@ -119,7 +122,7 @@ function Findings({ title, findings }: { title: string; findings: Report["findin
   return (
     <SettingGroup title={title}>
       {checks.map((check) => (
-        <dl key={check} className="finding" data-ok={findings[0]?.ok}>
+        <dl key={check} className="finding" data-ok={findings.every(isFine)}>
           <dt>{checkNames()[check.replaceAll(" ", "_")] ?? check}</dt>
           {findings
             .filter((one) => one.check === check)

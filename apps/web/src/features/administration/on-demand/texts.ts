@@ -68,6 +68,7 @@ export const { english, t } = catalogue({
   "check.ports": "Links between servers",
   "check.dns": "DNS and HTTPS",
   "check.certificates": "Certificates",
+  "check.distance": "Distance between servers",
   "check.clocks": "Clocks",
   "check.settings": "Settings",
   "check.disks": "Disks",

@@ -1,5 +1,5 @@
 // Where writes would be clearly cheaper than with the present leader.
-import { type MeasuredMember, meanWriteCostMs } from "@parley/protocol";
+import { type MeasuredMember, meanWriteCostMs } from "./write-cost.ts";
 
 /** A move must save both this time and this share of the mean write. No LAN offers that much. */
 const GAIN_MS_MIN = 20;

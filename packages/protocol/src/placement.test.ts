@@ -1,5 +1,5 @@
-import { MemberRole } from "@parley/protocol";
 import { expect, test } from "vitest";
+import { MemberRole } from "./index.ts";
 import { cheaperLeaders } from "./placement.ts";
 
 /** Voters on a line, so many milliseconds of round trip from its start. */
