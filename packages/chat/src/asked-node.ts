@@ -36,6 +36,10 @@ export interface AskedNode {
   readonly checkCluster: (() => Promise<ClusterReport>) | undefined;
   /** By account. */
   readonly pendingUploads: CountMap<number>;
+  /** Calls `submit` when the log has room for another chunk of a file. It keeps their order. */
+  readonly chunkQueue: {
+    add(deadline: Deadline, submit: () => Promise<Written>): Promise<Written>;
+  };
   readonly apps: Apps;
 
   /** The usual way of a write: resolve its username, prepare the command, submit it. */
@@ -71,8 +75,6 @@ export interface AskedNode {
   randomBytes(count: number): Uint8Array;
   /** The cluster's time. */
   wallMs(): number;
-  /** Rests after the work, so that a series of it takes only this share of the time. */
-  throttled<T>(work: Promise<T>, share: number): Promise<T>;
 }
 
 /** What passes between people and apps without being stored. */

@@ -3,9 +3,9 @@
 export type { RoomFile } from "@parley/protocol";
 export { withoutCameraData } from "@parley/protocol/picture-metadata";
 export { playableTypeOf } from "@parley/protocol/playable";
+export { downloadRange } from "./files/parts.ts";
 export {
   contentOf,
-  downloadRange,
   downloadStream,
   type FileSource,
   type StreamOptions,

@@ -1,5 +1,5 @@
 // Files on three nodes: uploaded on any of them, also while nodes die, and the same on all.
-import { createHash } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import {
   CreateRoomRequest,
   CreateRoomResponse,
@@ -16,6 +16,7 @@ import {
   UploadRequest,
   UploadResponse,
 } from "@parley/protocol";
+import { PieceSender } from "@parley/protocol/transfers";
 import { afterEach, expect, test } from "vitest";
 import { LocalCluster } from "./local-cluster.ts";
 
@@ -89,5 +90,40 @@ test("a file is uploaded on followers and the leader in turn, survives its death
     offset += data.length;
   }
   expect(Buffer.concat(parts).equals(all)).toBe(true);
+  expect(cluster.fatal).toEqual([]);
+});
+
+test("a file stays whole when a distant leader dies with several pieces in flight", async () => {
+  cluster = await LocalCluster.upgraded();
+  const leader = await cluster.leader();
+  const follower = (leader % 3) + 1;
+  const account = { username: "ada", password: "correct horse" };
+  const { token } = await cluster.call(follower, "register", account);
+  const lobby = { name: "lobby", visibility: RoomVisibility.ROOM_VISIBILITY_PUBLIC };
+  const { room } = await cluster.call(follower, "createRoom", lobby, token);
+  const all = randomBytes(40 * CHUNK);
+  const sha256 = createHash("sha256").update(all).digest();
+  const file = { clientFileId: "f", name: "f.bin", size: all.length };
+  const { fileId } = await cluster.call(follower, "beginUpload", file, token);
+  cluster.network.schedule = (_source, deliver) => setTimeout(deliver, 10);
+  const sender = new PieceSender({
+    received: 0,
+    windowBytesMax: 8 * CHUNK,
+    nowMs: () => 0,
+    send: (piece) => cluster.call(follower, "uploadPiece", { ...piece, fileId, sha256 }, token),
+  });
+  for (let offset = 0; offset < all.length; offset += CHUNK) {
+    await sender.add({ offset, data: all.subarray(offset, offset + CHUNK) });
+    if (offset !== 30 * CHUNK) continue;
+    expect(offset - sender.received).toBeGreaterThan(4 * CHUNK);
+    await cluster.kill(leader);
+  }
+  await sender.flush();
+  const message = { roomId: room?.id ?? 0, clientMessageId: "m", clientFileIds: ["f"] };
+  await cluster.call(follower, "send", message, token);
+  for (let offset = 0; offset < all.length; offset += LIMITS.downloadBytesMax) {
+    const { data } = await cluster.call(follower, "download", { fileId, offset }, token);
+    expect(all.subarray(offset, offset + LIMITS.downloadBytesMax).equals(data)).toBe(true);
+  }
   expect(cluster.fatal).toEqual([]);
 });

@@ -225,6 +225,8 @@ export interface RawNodeApi {
   retryAppends(): void;
   /** A new leader sends its first proposals, without awaiting the answers to its no-op. */
   repeatProbes(): void;
+  /** Replaces `maxInflightBytes` for one follower, until the leader changes. At least 1. */
+  limitInflightBytes(id: NodeId, bytes: number): void;
   /** The last message to `id` may be lost. */
   reportUnreachable(id: NodeId): void;
   /** That member's disk has lost entries, so the leader must find out again what it has. */

@@ -210,6 +210,11 @@ export class RawNode implements RawNodeApi {
     repeatProbes(this.#r);
   }
 
+  limitInflightBytes(id: NodeId, bytes: number): void {
+    const progress = this.#r.tracker.progress.get(id);
+    if (progress !== undefined) progress.inflights.maxBytes = bytes;
+  }
+
   reportUnreachable(id: NodeId): void {
     memberUnreachable(this.#r, id);
   }

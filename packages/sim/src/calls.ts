@@ -161,7 +161,7 @@ export class Calls {
             { ...file, ...contentOf(bytes) },
             { nowMs: () => 0, willResume: false },
           )
-        : await uploadFile(client, file, { hash });
+        : await uploadFile(client, file, { hash, nowMs: () => 0 });
       if (process?.alive !== true) return;
       this.#host.send(roomId, body, { files: [uploaded] }, [await hash(bytes)]);
     } catch {
@@ -174,7 +174,7 @@ export class Calls {
     const history = this.#history;
     try {
       const client = { call: this.#recorded };
-      const bytes = await downloadFile(client, attachment, { hash });
+      const bytes = await downloadFile(client, attachment, { hash, nowMs: () => 0 });
       if (process?.alive === true) history.download(name, attachment.fileId, "");
       if (attachment.previewSize === 0) return;
       const preview = await downloadPreview(client, attachment);

@@ -1,7 +1,14 @@
 // A file's bytes, on their way from an app and to one.
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { type BeginUploadRequest, LIMITS, ParleyError } from "@parley/protocol";
+import {
+  type BeginUploadRequest,
+  LIMITS,
+  ParleyError,
+  type UploadPieceRequest,
+  type UploadPieceResponse,
+} from "@parley/protocol";
+import { PieceSender } from "@parley/protocol/transfers";
 import type { Exchange } from "../http/exchange.ts";
 import { partsIn } from "./arguments.ts";
 import type { Bot } from "./call.ts";
@@ -13,6 +20,7 @@ import type { Tickets } from "./tickets.ts";
 const UPLOADS_MAX = 8;
 /** So that one bot on a slow line leaves room for the others. */
 const UPLOADS_PER_BOT_MAX = 4;
+const WINDOW_BYTES_MAX = 2 * 2 ** 20;
 const STEP_MS = 10_000;
 const SILENCE_MS_MAX = 120_000;
 /** The bot of each upload that is under way. */
@@ -53,6 +61,25 @@ export async function takeUpload(exchange: Exchange, bot: Bot, ticket: Tickets["
   }
 }
 
+/** Waits while the node has no room for the piece, because an app can't resume an upload. */
+async function sendPiece(
+  bot: Bot,
+  piece: Partial<UploadPieceRequest>,
+): Promise<UploadPieceResponse> {
+  const { clock } = bot.bots;
+  const caller = forNextStep(bot);
+  for (;;) {
+    try {
+      return await bot.bots.call("uploadPiece", piece, caller);
+    } catch (cause) {
+      const { reason, retryAfterMs } = ParleyError.from(cause);
+      const hasTime = clock.monotonicMs() + retryAfterMs < caller.deadlineMs;
+      if (reason !== "RATE_LIMITED" || !hasTime) throw cause;
+      await new Promise<void>((resolve) => clock.after(retryAfterMs, resolve));
+    }
+  }
+}
+
 /** The last piece waits until the chunks have ended well. */
 async function store(bot: Bot, file: BeginUploadRequest, chunks: Chunks): Promise<void> {
   const { fileId, pieceBytesMax, ...begun } = await bot.bots.call(
@@ -61,22 +88,31 @@ async function store(bot: Bot, file: BeginUploadRequest, chunks: Chunks): Promis
     forNextStep(bot),
   );
   const hash = createHash("sha256");
-  let [offset, rest] = [begun.received, Buffer.alloc(0)];
-  const send = async (length: number, last: { sha256?: Uint8Array } = {}) => {
-    const piece = { fileId, offset, data: rest.subarray(0, length), ...last };
-    await bot.bots.call("uploadPiece", piece, forNextStep(bot));
-    [offset, rest] = [offset + length, rest.subarray(length)];
-  };
+  let sha256 = Buffer.alloc(0);
+  const sender = new PieceSender({
+    received: begun.received,
+    windowBytesMax: WINDOW_BYTES_MAX,
+    nowMs: () => bot.bots.clock.monotonicMs(),
+    send: (piece) => sendPiece(bot, { ...piece, fileId, sha256 }),
+  });
+  let offset = begun.received;
+  let rest = Buffer.alloc(0);
   let seen = 0;
   for await (const chunk of chunks) {
     hash.update(chunk);
     rest = Buffer.concat([rest, chunk.subarray(Math.max(0, begun.received - seen))]);
     seen += chunk.length;
-    while (rest.length > pieceBytesMax) await send(pieceBytesMax);
+    while (rest.length > pieceBytesMax) {
+      await sender.add({ offset, data: rest.subarray(0, pieceBytesMax) });
+      offset += pieceBytesMax;
+      rest = rest.subarray(pieceBytesMax);
+    }
   }
-  const sha256 = hash.digest();
-  if (rest.length > 0) await send(rest.length, { sha256 });
-  else if (begun.sha256.length > 0 && !sha256.equals(begun.sha256)) {
+  sha256 = hash.digest();
+  if (rest.length > 0) {
+    await sender.add({ offset, data: rest });
+    await sender.flush();
+  } else if (begun.sha256.length > 0 && !sha256.equals(begun.sha256)) {
     throw new ParleyError("ID_REUSED", "The file's id was used for another file.");
   }
 }

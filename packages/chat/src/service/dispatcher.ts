@@ -39,6 +39,7 @@ import { expectAnswer } from "../queries.ts";
 import { requestIdOf } from "../request-id.ts";
 import { usernameKeyOf } from "../text.ts";
 import type { Authentication } from "./authentication.ts";
+import { ChunkQueue } from "./chunk-queue.ts";
 import type { NodeTuning } from "./config.ts";
 import { Credentials } from "./credentials.ts";
 import type { FailedSignIns } from "./failed-sign-ins.ts";
@@ -48,9 +49,7 @@ import type { Clock, PasswordHasher, Random } from "./ports.ts";
 import type { Reads } from "./reads.ts";
 import type { Replica } from "./replica.ts";
 import { type SealingConfig, Seals } from "./seals.ts";
-import type { Answer, Writes } from "./writes.ts";
-
-const REST_MS_MAX = 100;
+import { type Answer, droppedWriteError, type Writes } from "./writes.ts";
 
 interface Parts extends SealingConfig {
   readonly replica: Progress &
@@ -91,6 +90,7 @@ export class Dispatcher implements AskedNode {
   readonly checkCluster: AskedNode["checkCluster"];
   readonly apps: Apps;
   readonly pendingUploads = new CountMap<number>();
+  readonly chunkQueue: ChunkQueue;
   readonly command = commandOf;
   readonly #parts: Parts;
   readonly #rate: SendRate;
@@ -109,6 +109,7 @@ export class Dispatcher implements AskedNode {
     this.checkCluster = parts.checkCluster;
     this.apps = parts.apps;
     this.credentials = new Credentials({ ...parts, submit: this.submit.bind(this) });
+    this.chunkQueue = new ChunkQueue(parts.clock, (why) => droppedWriteError(why, parts.replica));
     this.#rate = new SendRate(parts.clock, parts.tuning);
   }
 
@@ -246,15 +247,6 @@ export class Dispatcher implements AskedNode {
 
   randomBytes(count: number): Uint8Array {
     return this.#parts.random.bytes(count);
-  }
-
-  async throttled<T>(work: Promise<T>, share: number): Promise<T> {
-    const { clock } = this.#parts;
-    const startMs = clock.monotonicMs();
-    const result = await work;
-    const restMs = Math.min((clock.monotonicMs() - startMs) * (1 / share - 1), REST_MS_MAX);
-    await new Promise<void>((resolve) => clock.after(restMs, resolve));
-    return result;
   }
 
   wallMs(): number {

@@ -31,8 +31,9 @@ interface Lane {
 /** Its callers bound the number of jobs (P11). */
 export class FairQueue<Queued extends Job = Job> {
   waiting = 0;
+  /** A larger one starts waiting jobs at the next `finish`. */
+  share: number;
   readonly #clock: Clock;
-  readonly #share: number;
   #lanes = new Map<Owner, Lane>();
   #lanesOpened = 0;
   readonly #backedUp = new Set<Lane>();
@@ -41,7 +42,7 @@ export class FairQueue<Queued extends Job = Job> {
   /** A job starts while its owner's jobs under way cost less than `share`. */
   constructor(clock: Clock, share: number) {
     this.#clock = clock;
-    this.#share = share;
+    this.share = share;
   }
 
   /** Starts the job before it returns, unless the owner's share is used up. */
@@ -51,7 +52,7 @@ export class FairQueue<Queued extends Job = Job> {
       lane = { running: 0, waiting: [], isStarting: false };
       this.#lanes = renewed(this.#lanes, ++this.#lanesOpened).set(job.owner, lane);
     }
-    if (lane.running < this.#share && lane.waiting.length === 0) {
+    if (lane.running < this.share && lane.waiting.length === 0) {
       lane.running += job.cost;
       job.start();
       return;
@@ -68,7 +69,7 @@ export class FairQueue<Queued extends Job = Job> {
     // Thousands of jobs that fail at once would otherwise overflow the stack.
     if (lane.isStarting) return;
     lane.isStarting = true;
-    while (lane.running < this.#share && lane.waiting.length > 0) {
+    while (lane.running < this.share && lane.waiting.length > 0) {
       const job = this.#take(lane, "shift");
       const reason = this.#reasonToDrop(job);
       if (reason === undefined) {

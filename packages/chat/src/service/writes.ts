@@ -119,6 +119,13 @@ function overloaded(): ParleyError {
   return new ParleyError("OVERLOADED", message, { retryAfterMs: 100 });
 }
 
+export function droppedWriteError(reason: DropReason, replica: Pick<Replica, "view">): ParleyError {
+  if (reason === "cancelled") return new ParleyError("CANCELLED", "the write was cancelled");
+  if (reason !== "late" || replica.view().hasQuorum) return overloaded();
+  const message = "no leader was found in time; nothing was written";
+  return new ParleyError("NO_QUORUM", message, { retryAfterMs: 200 });
+}
+
 class Write implements Job, Proposer {
   readonly owner: number;
   readonly cost: number;
@@ -165,12 +172,7 @@ class Write implements Job, Proposer {
   }
 
   drop(reason: DropReason): void {
-    if (reason === "cancelled") {
-      this.#answer.reject(new ParleyError("CANCELLED", "the write was cancelled"));
-    } else if (reason === "late" && !this.#parts.replica.view().hasQuorum) {
-      const message = "no leader was found in time; nothing was written";
-      this.#answer.reject(new ParleyError("NO_QUORUM", message, { retryAfterMs: 200 }));
-    } else this.#answer.reject(overloaded());
+    this.#answer.reject(droppedWriteError(reason, this.#parts.replica));
   }
 
   onApplied({ index, outcome }: AppliedEntry): void {

@@ -50,6 +50,18 @@ test("a file that changed before it resumed is refused, and then starts anew", a
   expect(await upload({}, changed)).toMatchObject({ size: changed.length });
 });
 
+test("with slow commits, many chunks of an upload share one", async () => {
+  const { world, ann } = await team(await World.upgraded());
+  world.log.applyDelayMs = 200;
+  const call = (name: OperationName, fields: object) => world.start(name, fields, ann.token);
+  const nowMs = () => world.clock.monotonicMs();
+  const file = { clientFileId: "f", name: "a", ...contentOf(randomBytes(128 * 65_536)) };
+  const startMs = nowMs();
+  await world.clock.finish(uploadStream({ call } as unknown as Caller, file, { nowMs }));
+  expect(nowMs() - startMs).toBeLessThan(16 * 200);
+  expect(await ann.call("beginUpload", file)).toMatchObject({ received: file.size });
+});
+
 test("a cancelled upload frees its space", async () => {
   const { ann, upload } = await start();
   const abort = new AbortController();

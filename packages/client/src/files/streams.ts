@@ -1,21 +1,13 @@
 import { type Attachment, type BeginUploadResponse, LIMITS, ParleyError } from "@parley/protocol";
+import { PieceSender } from "@parley/protocol/transfers";
+import { platformClock } from "../platform.ts";
 import { newHash } from "../platform-hash.ts";
 import type { OutboxFile } from "../ports.ts";
 import type { CallOptions } from "../requests/calls.ts";
 import { fileNameOf } from "../text/file-name.ts";
 import { QUORUM_PATIENCE_MS, TIMING } from "../timing.ts";
-import {
-  type Caller,
-  corrupt,
-  type FileToUpload,
-  type TransferOptions,
-  uploadFile,
-} from "./whole.ts";
-import { partsOf, Window } from "./window.ts";
-
-const DOWNLOADS_AT_ONCE = 4;
-/** Pieces that overtake each other in a failover are sent again, but not for ever. */
-const IDLE_ROUNDS_MAX = 5;
+import { corrupt, downloadParts } from "./parts.ts";
+import { type Caller, type FileToUpload, type TransferOptions, uploadFile } from "./whole.ts";
 
 export interface FileSource extends Omit<FileToUpload, "bytes"> {
   readonly size: number;
@@ -44,8 +36,6 @@ export interface StreamOptions extends TransferOptions {
   readonly willResume?: boolean | undefined;
   /** How long one request of an upload waits for a majority. At least 30 s, the default. */
   readonly deadlineMs?: number | undefined;
-  /** A monotonic clock. A simulation supplies its own. */
-  readonly nowMs?: (() => number) | undefined;
 }
 
 /**
@@ -83,7 +73,9 @@ export async function uploadStream(
 
 /** An explicit deadline exempts a request from `quorumPatienceMs`. */
 function patienceOf({ signal, deadlineMs = 0 }: StreamOptions): CallOptions {
-  return { signal, deadlineMs: Math.max(deadlineMs, TIMING.writeDeadlineMs) };
+  // Node 20 warns of more than ten listeners on one signal. Older browsers lack `any`.
+  const own = signal && (AbortSignal.any?.([signal]) ?? signal);
+  return { signal: own, deadlineMs: Math.max(deadlineMs, TIMING.writeDeadlineMs) };
 }
 
 async function sendPieces(
@@ -92,41 +84,36 @@ async function sendPieces(
   { fileId, received, pieceBytesMax, piecesAtOnce }: BeginUploadResponse,
   options: StreamOptions,
 ): Promise<void> {
-  const { signal, onProgress, nowMs } = options;
+  const { signal, onProgress, nowMs = platformClock.monotonicMs } = options;
   const { size, preview } = source;
-  const window = new Window(LIMITS.fileChunkBytesMax, pieceBytesMax * piecesAtOnce, nowMs);
   const hash = await newHash(size);
   const shown = preview && preview.length <= LIMITS.filePreviewBytesMax && { preview };
-  const patience = patienceOf(options);
-  for (let start = 0, done = received; done < size; ) {
+  let sha256: Uint8Array | undefined;
+  const sender = new PieceSender({
+    received,
+    windowBytesMax: pieceBytesMax * piecesAtOnce,
+    nowMs,
+    send({ offset, data }) {
+      const ending = offset + data.length === size && { sha256, ...shown };
+      return client.call("uploadPiece", { fileId, offset, data, ...ending }, patienceOf(options));
+    },
+    onProgress: (done) => onProgress?.({ done, size }),
+  });
+  for (let offset = 0; offset < size && sender.received < size; ) {
     if (signal?.aborted) throw new ParleyError("CANCELLED", "the upload was cancelled");
     // What the servers have already is only hashed.
-    const end =
-      start < done
-        ? Math.min(done, start + LIMITS.filePieceBytesMax)
-        : Math.min(size, start + window.bytes);
-    const bytes = await readExactly(source, start, end - start);
-    hash.update(bytes);
-    const ending = end === size && { sha256: await hash.digest(), ...shown };
-    const send = ([offset, to]: [number, number]) => {
-      const data = bytes.subarray(offset - start, to - start);
-      return client.call(
-        "uploadPiece",
-        { fileId, offset, data, ...(to === size && ending) },
-        patience,
-      );
-    };
-    for (let idle = 0; done < end; ) {
-      const answers = await window.round(partsOf(done, end, pieceBytesMax).map(send));
-      const reached = Math.max(done, ...answers.map((answer) => answer.received));
-      idle = reached > done ? 0 : idle + 1;
-      if (idle === IDLE_ROUNDS_MAX)
-        throw new ParleyError("INTERNAL", "the upload made no progress");
-      done = reached;
-      onProgress?.({ done, size });
-    }
-    start = end;
+    const isStored = offset < sender.received;
+    const wanted = isStored ? sender.received - offset : sender.windowBytes;
+    const length = Math.min(wanted, size - offset, LIMITS.filePieceBytesMax);
+    // A copy, because the source may reuse its buffer while these pieces are in flight.
+    const data = new Uint8Array(await readExactly(source, offset, length));
+    hash.update(data);
+    if (offset + length === size) sha256 = await hash.digest();
+    for (let at = 0; at < length && !isStored; at += pieceBytesMax)
+      await sender.add({ offset: offset + at, data: data.subarray(at, at + pieceBytesMax) });
+    offset += length;
   }
+  await sender.flush();
 }
 
 async function readExactly(source: FileSource, offset: number, length: number) {
@@ -139,40 +126,16 @@ async function readExactly(source: FileSource, offset: number, length: number) {
 export async function* downloadStream(
   client: Caller,
   { fileId, size, sha256: expected }: Pick<Attachment, "fileId" | "size" | "sha256">,
-  { signal, onProgress, nowMs }: StreamOptions = {},
+  options: StreamOptions = {},
 ): AsyncIterable<Uint8Array<ArrayBuffer>> {
-  const { downloadBytesMax: step } = LIMITS;
-  const window = new Window(step, step * DOWNLOADS_AT_ONCE, nowMs);
   const hash = await newHash(size);
-  for (let done = 0; done < size; ) {
-    const requests = partsOf(done, Math.min(size, done + window.bytes), step).map(([from, to]) =>
-      downloadRange(client, fileId, from, to - from, { signal }),
-    );
-    for (const bytes of await window.round(requests)) {
-      hash.update(bytes);
-      done += bytes.length;
-      if (done === size && !(await hash.digest()).every((byte, at) => byte === expected[at]))
-        throw corrupt();
-      onProgress?.({ done, size });
-      yield bytes;
-    }
+  let done = 0;
+  for await (const bytes of downloadParts(client, { fileId, size }, options)) {
+    hash.update(bytes);
+    done += bytes.length;
+    if (done === size && !(await hash.digest()).every((byte, at) => byte === expected[at]))
+      throw corrupt();
+    options.onProgress?.({ done, size });
+    yield bytes;
   }
-}
-
-/** A part that lies within the file. */
-export async function downloadRange(
-  client: Caller,
-  fileId: number,
-  offset: number,
-  length: number,
-  { signal }: Pick<TransferOptions, "signal"> = {},
-): Promise<Uint8Array<ArrayBuffer>> {
-  const bytes = new Uint8Array(length);
-  for (let filled = 0; filled < length; ) {
-    const { data } = await client.call("download", { fileId, offset: offset + filled }, { signal });
-    if (data.length === 0) throw corrupt();
-    bytes.set(data.subarray(0, length - filled), filled);
-    filled += data.length;
-  }
-  return bytes;
 }

@@ -1,10 +1,12 @@
 // Transfers of files that are small enough to be held in memory.
 import { type Attachment, LIMITS, ParleyError } from "@parley/protocol";
+import { PieceSender } from "@parley/protocol/transfers";
 import type { ParleyClient } from "../client.ts";
-import { platformSha256 } from "../platform.ts";
+import { platformClock, platformSha256 } from "../platform.ts";
 import type { OutboxFile } from "../ports.ts";
 import { fileNameOf } from "../text/file-name.ts";
 import { TIMING } from "../timing.ts";
+import { corrupt, downloadParts } from "./parts.ts";
 
 export interface FileProgress {
   /** Bytes so far, and in all. */
@@ -17,6 +19,8 @@ export interface TransferOptions {
   readonly onProgress?: ((progress: FileProgress) => void) | undefined;
   /** SHA-256. The platform's runs on another thread, so a simulation supplies its own. */
   readonly hash?: typeof platformSha256 | undefined;
+  /** A monotonic clock. A simulation supplies its own. */
+  readonly nowMs?: (() => number) | undefined;
 }
 
 export interface FileToUpload {
@@ -29,6 +33,7 @@ export interface FileToUpload {
 }
 
 const NO_PREVIEW = new Uint8Array(0);
+const CHUNKS_AT_ONCE = 8;
 
 export type Caller = Pick<ParleyClient, "call">;
 
@@ -39,7 +44,12 @@ export type Caller = Pick<ParleyClient, "call">;
 export async function uploadFile(
   client: Caller,
   { clientFileId, name, bytes, preview = NO_PREVIEW }: FileToUpload,
-  { signal, onProgress, hash = platformSha256 }: TransferOptions = {},
+  {
+    signal,
+    onProgress,
+    hash = platformSha256,
+    nowMs = platformClock.monotonicMs,
+  }: TransferOptions = {},
 ): Promise<OutboxFile> {
   const size = bytes.length;
   if (size === 0)
@@ -50,17 +60,24 @@ export async function uploadFile(
   }
   const file = { clientFileId, name: fileNameOf(name), size, sha256: await hash(bytes) };
   const shown = preview.length <= LIMITS.filePreviewBytesMax ? preview : NO_PREVIEW;
+  const sender = new PieceSender({
+    received: 0,
+    windowBytesMax: CHUNKS_AT_ONCE * LIMITS.fileChunkBytesMax,
+    nowMs,
+    send({ offset, data }) {
+      const isLast = offset + data.length === size;
+      const part = { ...file, offset, data, preview: isLast ? shown : NO_PREVIEW };
+      // An explicit deadline exempts the chunk from `quorumPatienceMs`.
+      return client.call("upload", part, { signal, deadlineMs: TIMING.writeDeadlineMs });
+    },
+    onProgress: (done) => onProgress?.({ done, size }),
+  });
   for (let offset = 0; offset < size; ) {
     const data = bytes.subarray(offset, offset + LIMITS.fileChunkBytesMax);
-    const isLast = offset + data.length === size;
-    const part = { ...file, offset, data, preview: isLast ? shown : NO_PREVIEW };
-    // An explicit deadline exempts the chunk from `quorumPatienceMs`.
-    const deadlineMs = TIMING.writeDeadlineMs;
-    const { received } = await client.call("upload", part, { signal, deadlineMs });
-    if (received <= offset) throw new ParleyError("INTERNAL", "the upload made no progress");
-    offset = received;
-    onProgress?.({ done: offset, size });
+    await sender.add({ offset, data });
+    offset = Math.max(offset + data.length, sender.received);
   }
+  await sender.flush();
   return { clientFileId, name: file.name, size };
 }
 
@@ -71,7 +88,7 @@ export async function uploadFile(
 export async function downloadFile(
   client: Caller,
   { fileId, size, sha256: expected }: Pick<Attachment, "fileId" | "size" | "sha256">,
-  { signal, onProgress, hash = platformSha256 }: TransferOptions = {},
+  { signal, onProgress, hash = platformSha256, nowMs }: TransferOptions = {},
 ): Promise<Uint8Array<ArrayBuffer>> {
   if (size > LIMITS.clusterFileBytesMax)
     throw new ParleyError("TOO_LARGE", "the file is too large for memory; use downloadStream", {
@@ -79,9 +96,8 @@ export async function downloadFile(
       limit: LIMITS.clusterFileBytesMax,
     });
   const bytes = new Uint8Array(size);
-  for (let offset = 0; offset < size; ) {
-    const { data } = await client.call("download", { fileId, offset }, { signal });
-    if (data.length === 0 || offset + data.length > size) throw corrupt();
+  let offset = 0;
+  for await (const data of downloadParts(client, { fileId, size }, { signal, nowMs })) {
     bytes.set(data, offset);
     offset += data.length;
     onProgress?.({ done: offset, size });
@@ -100,8 +116,4 @@ export async function downloadPreview(
   const { data } = await client.call("download", { fileId, preview: true }, { signal });
   if (data.length !== previewSize) throw corrupt();
   return new Uint8Array(data);
-}
-
-export function corrupt(): ParleyError {
-  return new ParleyError("CORRUPT", "the downloaded file doesn't match the attachment");
 }

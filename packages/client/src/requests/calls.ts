@@ -61,6 +61,8 @@ const UNHEDGED: readonly OperationName[] = [
   "runCommand",
   "click",
   "useApp",
+  // A batch takes several commits, and a second node would log all its messages again.
+  "importMessages",
 ];
 /** Half of what a session may leave unanswered is reserved for sends. */
 const CALLS_MAX = Math.min(1_024, LIMITS.unansweredRequestsPerSessionMax / 2);

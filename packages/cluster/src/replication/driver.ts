@@ -9,6 +9,7 @@ import { LOCAL_APPEND_THREAD, LOCAL_APPLY_THREAD, type Message, RawNode } from "
 import type { ClusterTuning } from "../config.ts";
 import type { Members } from "../membership/members.ts";
 import type { ClusterPorts, Logger, MonotonicClock } from "../ports.ts";
+import { APPEND_WINDOW, AppendWindows } from "./append-windows.ts";
 import { Applier, type ApplyListener, hardStateOf } from "./applier.ts";
 import type { LogCache } from "./log-cache.ts";
 import { Ticker } from "./ticker.ts";
@@ -65,7 +66,7 @@ function newCore({ members, cache, applied, tuning, ports, logger }: Needs): Raw
     maxCommittedSizePerReady: 1024 * 1024,
     maxUncommittedEntriesSize: 32 * 1024 * 1024,
     maxInflightMsgs: 256,
-    maxInflightBytes: 8 * 1024 * 1024,
+    maxInflightBytes: APPEND_WINDOW.max,
     checkQuorum: true,
     preVote: true,
     readOnly: "safe",
@@ -89,6 +90,7 @@ export class Driver {
   readonly #node: Needs;
   readonly #peers: Peers;
   readonly #listener: DriverListener | undefined;
+  readonly #windows: AppendWindows;
   #isPumpScheduled = false;
   #isPumping = false;
   #leadership: Pick<RawNode, "lead" | "state" | "term">;
@@ -101,6 +103,7 @@ export class Driver {
     this.#node = node;
     this.#peers = peers;
     this.#listener = listener;
+    this.#windows = new AppendWindows(node.clock);
     this.raft = newCore(node);
     this.ticker = new Ticker(node, (ticks, isLookDue) => this.#tick(ticks, isLookDue));
     this.applier = new Applier(node, this, listener);
@@ -155,6 +158,8 @@ export class Driver {
   step(message: Message): void {
     this.run(() => {
       const screened = this.#node.integrity.screen(message);
+      if (screened?.type === "MsgAppResp" && !screened.reject)
+        this.raft.limitInflightBytes(screened.from, this.#windows.acknowledged(screened));
       const result = screened && this.raft.step(screened);
       if (result?.ok === false) this.#node.logger.debug({ type: message.type }, result.detail);
     });
@@ -218,6 +223,7 @@ export class Driver {
     const known = this.#leadership;
     if (lead === known.lead && state === known.state && term === known.term) return;
     this.#leadership = { lead, state, term };
+    this.#windows.clear();
     this.#listener?.onLeadershipChanged();
   }
 
@@ -226,6 +232,7 @@ export class Driver {
     this.#node.integrity.committed();
     for (const read of ready.readStates) this.#listener?.onReadIndex(read.context, read.index);
     for (const message of ready.messages) {
+      if (message.type === "MsgApp") this.#windows.sent(message);
       if (message.to === LOCAL_APPEND_THREAD) this.#append(message);
       else if (message.to === LOCAL_APPLY_THREAD) this.applier.enqueue(message);
       else if (this.#node.integrity.mayPass(message)) this.#peers.send(message);

@@ -1,6 +1,13 @@
 // Sends one snapshot to one peer in checksummed chunks. The receiver says where to begin, so a
 // transfer that broke off is resumed.
-import { CopyFrame, CopyProgress, CopyState, ParleyError } from "@parley/protocol";
+import {
+  CongestionWindow,
+  CopyFrame,
+  CopyProgress,
+  CopyState,
+  type InFlight,
+  ParleyError,
+} from "@parley/protocol";
 import type { ClusterTuning } from "../config.ts";
 import { detailOf } from "../errors.ts";
 import type { Members } from "../membership/members.ts";
@@ -22,6 +29,9 @@ import {
   WINDOW_CHUNKS,
 } from "./snapshot-codec.ts";
 import type { TokenBucket } from "./token-bucket.ts";
+
+/** A snapshot has its own connection, but shares the line with messages and heartbeats. */
+const QUEUE_MS = 100;
 
 interface Failure {
   readonly detail: string;
@@ -48,6 +58,9 @@ export class SnapshotSender {
   readonly #offer: SnapshotOffer;
   readonly #bucket: TokenBucket;
   readonly #end = Promise.withResolvers<Failure | undefined>();
+  /** In chunks. */
+  readonly #window = new CongestionWindow({ step: 1, max: WINDOW_CHUNKS, queueMs: QUEUE_MS });
+  readonly #chunks: { readonly end: number; readonly sent: InFlight }[] = [];
   #link: OutgoingLink | undefined;
   #silence: Timer | undefined;
   #hasEnded = false;
@@ -119,6 +132,10 @@ export class SnapshotSender {
       return;
     }
     this.#received = received;
+    while (this.#chunks[0] !== undefined && this.#chunks[0].end <= received) {
+      this.#window.acknowledged(this.#chunks[0].sent, this.#node.clock.monotonicMs());
+      this.#chunks.shift();
+    }
     if (isFirst) {
       this.#offset = received;
       this.resumedFrom = received;
@@ -129,13 +146,13 @@ export class SnapshotSender {
   async #pump(): Promise<void> {
     if (this.#isPumping || this.#received < 0) return;
     this.#isPumping = true;
-    const { members, tuning, ports } = this.#node;
+    const { members, tuning, ports, clock } = this.#node;
     const { head } = this.#offer;
     const chunkBytes = chunkBytesOf(tuning);
     try {
       while (!this.#hasEnded && this.#offset < head.bytes) {
         const offset = this.#offset;
-        if (offset - this.#received >= WINDOW_CHUNKS * chunkBytes) break;
+        if (this.#chunks.length >= this.#window.size) break;
         const length = Math.min(chunkBytes, head.bytes - offset);
         // Voters go first, because a commit may depend on them.
         await this.#bucket.take(length, isVoter(members.membership, this.#peerId));
@@ -149,6 +166,7 @@ export class SnapshotSender {
         const chunk = { offset, data, crc32 };
         this.#write(CopyFrame.encode({ hello: undefined, begin: undefined, chunk }).finish());
         this.#offset += data.length;
+        this.#chunks.push({ end: this.#offset, sent: this.#window.sent(1, clock.monotonicMs()) });
       }
     } catch (error) {
       this.fail(`failed to read the snapshot: ${detailOf(error)}`, true);

@@ -8,8 +8,8 @@ import type { Index } from "../types.ts";
 const INITIAL_SLOTS = 16;
 
 export class Inflights {
+  maxBytes: number;
   readonly #maxMessages: number;
-  readonly #maxBytes: number;
   /** Last index of each message, oldest at `#start`. */
   #indices: Index[] = [];
   #sizes: number[] = [];
@@ -20,7 +20,7 @@ export class Inflights {
   /** `maxBytes` may be overshot by one message: the one that reaches it. */
   constructor(maxMessages: number, maxBytes: number) {
     this.#maxMessages = maxMessages;
-    this.#maxBytes = maxBytes;
+    this.maxBytes = maxBytes;
   }
 
   get count(): number {
@@ -33,7 +33,7 @@ export class Inflights {
 
   /** Whether nothing more may be sent before something is acknowledged. */
   full(): boolean {
-    return this.#count >= this.#maxMessages || this.#bytes >= this.#maxBytes;
+    return this.#count >= this.#maxMessages || this.#bytes >= this.maxBytes;
   }
 
   /** A message whose last entry is `index` is on its way. */

@@ -3,6 +3,7 @@
 import { type CardPart, CardPartKind, ParleyError, type ServerText } from "@parley/protocol";
 import { partOf, span, urlOf } from "../draft.ts";
 import { type Fields, isTrue, listOf, parsedUrl, textOf } from "../values.ts";
+import type { Batches } from "./batches.ts";
 import type { Destination } from "./destination.ts";
 import type { Entry } from "./entries.ts";
 import { ImportError } from "./import-error.ts";
@@ -14,6 +15,8 @@ import { withoutTokens } from "./tokens.ts";
 /** The most that any cluster takes. */
 const BYTES_MAX = 5 * 2 ** 30;
 const FILES_MAX = 100;
+/** Uploads whose messages share a batch. The servers hold only a few that no message names. */
+const UNATTACHED_MAX = 8;
 const OWN_FAULTS = [
   "TOO_LARGE",
   "INVALID_ARGUMENT",
@@ -41,7 +44,7 @@ export interface FileHandling {
 export interface Brought {
   readonly clientFileIds: string[];
   readonly notes: CardPart[];
-  /** The servers hold only a few uploads that no message names. */
+  /** Some were uploaded just now. */
   isWaiting: boolean;
 }
 
@@ -62,23 +65,37 @@ export class Files {
   readonly #inside: ReadonlyMap<string, Entry>;
   readonly #handling: FileHandling;
   readonly #report: Report;
+  readonly #batches: Batches;
+  /** Uploads whose messages are in a batch that may not be stored yet. */
+  readonly #unattached: string[] = [];
 
   constructor(
     to: Destination,
     inside: ReadonlyMap<string, Entry>,
     handling: FileHandling,
     report: Report,
+    batches: Batches,
   ) {
     this.#to = to;
     this.#inside = inside;
     this.#handling = handling;
     this.#report = report;
+    this.#batches = batches;
   }
 
-  /** Frees those whose message was refused. Attached ones stay. */
-  async release(ids: readonly string[]): Promise<void> {
-    for (const clientFileId of this.#to.isDry ? [] : ids)
-      await this.#to.chat.call("cancelUpload", { clientFileId });
+  /** Call it once their message is in a batch. */
+  async queued({ clientFileIds }: Brought): Promise<void> {
+    if (!this.#to.isDry) this.#unattached.push(...clientFileIds);
+    if (this.#unattached.length >= UNATTACHED_MAX) await this.attach();
+  }
+
+  /** Stores the messages of the uploads so far, and frees those whose message was refused. */
+  async attach(): Promise<void> {
+    if (this.#unattached.length === 0) return;
+    await this.#batches.flush();
+    await this.#to.each(this.#unattached.splice(0), (clientFileId) =>
+      this.#to.chat.call("cancelUpload", { clientFileId }),
+    );
   }
 
   /** `message` is the same in every run, and `where` is for the report. */
@@ -86,6 +103,7 @@ export class Files {
     const keyOf = (file: Fields, at: number) =>
       hashOf(`${message} ${textOf(file.id) || at}`, "base64url");
     const byKey = [...new Map(files.map((file, at) => [keyOf(file, at), file]))];
+    if (byKey.some(([key]) => this.#unattached.includes(key))) await this.attach();
     const known = await this.#to.find(byKey.map(([key]) => ({ key })));
     const brought: Brought = { clientFileIds: [], notes: [], isWaiting: false };
     for (const [at, [key, file]] of byKey.entries()) {
@@ -119,7 +137,10 @@ export class Files {
   /** Resolves with the problem, if it is only this file's. */
   async #copy(file: Fields, clientFileId: string): Promise<ServerText | undefined> {
     this.#report.newFileBytes += Number(textOf(file.size)) || 0;
-    if (this.#to.isDry) return undefined;
+    return this.#to.isDry ? undefined : await this.#upload(file, clientFileId);
+  }
+
+  async #upload(file: Fields, clientFileId: string): Promise<ServerText | undefined> {
     try {
       const bytes = sized(this.#bytesOf(file), Number(textOf(file.size)));
       await this.#handling.upload({ clientFileId, name: nameOf(file) || "file" }, bytes);
@@ -130,7 +151,10 @@ export class Files {
         (cause instanceof ParleyError && OWN_FAULTS.includes(cause.reason))
       )
         return cause.text;
-      throw cause;
+      const isFull = ParleyError.from(cause).reason === "LIMIT_REACHED";
+      if (!isFull || this.#unattached.length === 0) throw cause;
+      await this.attach();
+      return await this.#upload(file, clientFileId);
     }
   }
 

@@ -94,7 +94,8 @@ export class History {
 
   /** Stores what is left. All messages are there now, so links to later ones find them. */
   async finish(): Promise<void> {
-    const { batches, references, report } = this.#parts;
+    const { batches, files, references, report } = this.#parts;
+    await files.attach();
     await batches.flush();
     for (const { said, sent, notes } of this.#waiting.splice(0)) {
       const { body, card } = await references.read(() => this.#wordingOf(said, notes));
@@ -139,11 +140,11 @@ export class History {
       this.#waiting.push({ said, sent: whole, notes: first.notes });
     else if (lacksLink) report.skip(texts.skipLinks, whereIs(said));
     if (record.thread_ts && said.kind === MESSAGE) this.#follow(said, whole);
-    if (first.isWaiting) await batches.flush().then(() => files.release(first.clientFileIds));
+    if (first.isWaiting) await files.queued(first);
     for (const [at, part] of [...moreWords, ...moreFiles].entries()) {
       const isText = typeof part === "string";
       const sequel = `${key}+${at + 1}`;
-      const { clientFileIds, notes, isWaiting } = isText
+      const brought = isText
         ? NO_FILES
         : await files.bring(part, `${place.source.id} ${sequel}`, whereIs(said));
       await batches.add(
@@ -151,12 +152,12 @@ export class History {
           ...blank,
           key: sequel,
           kind: MESSAGE,
-          body: isText ? part : markdownOf(notes),
-          clientFileIds,
+          body: isText ? part : markdownOf(brought.notes),
+          clientFileIds: brought.clientFileIds,
         },
         place.name,
       );
-      if (isWaiting) await batches.flush().then(() => files.release(clientFileIds));
+      if (brought.isWaiting) await files.queued(brought);
     }
   }
 

@@ -100,7 +100,7 @@ export class SlackImport {
     await people.addListed(plan.people);
     await rooms.add(plan.rooms, references, options.keepMembers === true);
 
-    const files = new Files(to, this.#layout.uploads, options.files, report);
+    const files = new Files(to, this.#layout.uploads, options.files, report, batches);
     const followers = new Followers(report);
     const parts = { to, people, rooms, references, followers, files, batches, report };
     const history = new History(parts);
@@ -110,6 +110,7 @@ export class SlackImport {
     for (const turn of turnsOf(days)) {
       const [all, bytes] = [await saidIn(turn, rooms, report), bytesOf(turn)];
       for (const [at, said] of all.entries()) {
+        if (options.signal?.aborted) await files.attach();
         options.signal?.throwIfAborted();
         await history.add(said);
         options.onProgress?.((doneBytes + (bytes * at) / all.length) / allBytes);

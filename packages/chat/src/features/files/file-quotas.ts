@@ -20,7 +20,7 @@ import {
   type Home,
 } from "./file-store.ts";
 
-/** Chunks and pieces in flight on one node. People only see a slower transfer (P11). */
+/** Places for the pieces in flight on one node. People only see a slower transfer (P11). */
 const UPLOADS_PENDING_MAX = 64;
 /** Beyond that, so many accounts may have one each. So no single one takes all places. */
 const UPLOADERS_MAX = 64;
@@ -33,6 +33,7 @@ export function inFlight<T>(
   { pendingUploads: pending }: AskedNode,
   accountId: number,
   work: () => Promise<T>,
+  places = 1,
 ): Promise<T> {
   const hasSparePlace = !pending.has(accountId) && pending.size < UPLOADERS_MAX;
   if (!hasSparePlace && [...pending.values()].reduce((x, y) => x + y, 0) >= UPLOADS_PENDING_MAX) {
@@ -41,8 +42,8 @@ export function inFlight<T>(
     });
   }
   const working = work();
-  pending.add(accountId, 1);
-  return working.finally(() => pending.add(accountId, -1));
+  pending.add(accountId, places);
+  return working.finally(() => pending.add(accountId, -places));
 }
 
 /** Adds an empty file, if the quotas have room for all of it. */

@@ -30,3 +30,4 @@ export {
   holdFiles,
 } from "./files.ts";
 export { checkBytes, FORMATS, mediaTypeOf, NO_PICTURE } from "./pictures.ts";
+export { CHUNKS_AT_ONCE } from "./uploads.ts";

@@ -1,6 +1,7 @@
 // Uploads in pieces. The asked node hashes each piece, and puts it into the bucket if the file
 // lives there. The hash so far is in the state, so any node can take the next piece.
 import {
+  type Command,
   LIMITS,
   ParleyError,
   type UploadPieceCommand,
@@ -33,14 +34,17 @@ import {
 } from "./file-store.ts";
 import { texts } from "./texts.ts";
 
-/** Pipelining hides the round trip. Pieces enter the log one by one, so messages get in between. */
+/** 2 MiB for each commit's time. That leaves half of an account's share for its messages. */
+export const CHUNKS_AT_ONCE = 32;
+
+/** Pipelining hides the round trip. */
 const PACE = {
-  cluster: { pieceBytesMax: LIMITS.fileChunkBytesMax, piecesAtOnce: 4 },
+  cluster: { pieceBytesMax: LIMITS.fileChunkBytesMax, piecesAtOnce: CHUNKS_AT_ONCE },
   bucket: { pieceBytesMax: LIMITS.filePieceBytesMax, piecesAtOnce: 8 },
 } as const;
 
-/** What an upload into the cluster gets while others write. */
-const SHARE_OF_TIME = 1 / 8;
+/** What a chunk takes of a node's places, which are sized for a bucket's larger pieces. */
+const PLACES_PER_CHUNK = 1 / 4;
 const DISK_CHECK_BYTES = 2 ** 20;
 
 const homeOf = (folder: string): Home => (folder === "" ? "cluster" : "bucket");
@@ -124,20 +128,38 @@ function checkFit({ size, received, folder }: Omit<Progress, "hash">, bytes: num
   );
 }
 
-/** The newest piece of an upload that a node is working on. Neither promise rejects. */
+/** A piece that a node is working on. No promise rejects. */
 interface Ahead {
   /** Where the upload will be after it. */
   readonly progress: Promise<Progress | undefined>;
+  /** It and all before it are on their way to the log, or never will be. */
+  readonly submitted: Promise<unknown>;
+  /** It and all before it are answered. */
   readonly settled: Promise<unknown>;
 }
 
-const aheadAt = onePer((_node: AskedNode) => new Map<string, Ahead>());
+/** An upload of which a node has pieces. */
+interface Arrivals {
+  newest?: Ahead;
+  count: number;
+  /** The node has caught up with the cluster since so many pieces had come. */
+  currentForCount: number;
+}
 
-/** Pieces are hashed and recorded in order, but travel to the bucket side by side. */
+const arrivalsAt = onePer((_node: AskedNode) => new Map<string, Arrivals>());
+
+/**
+ * Pieces are hashed and submitted in order, but none waits for the commit of the one before it.
+ * If that one is lost, the later ones change nothing, and their answers say where to go on.
+ */
 function takePiece(node: AskedNode, request: UploadPieceRequest, caller: Caller, actor: Actor) {
-  const { fileId, offset, data } = request;
-  const [newest, key] = [aheadAt(node), `${actor.accountId}/${fileId}`];
-  const ahead = newest.get(key);
+  const { fileId, offset } = request;
+  const uploads = arrivalsAt(node);
+  const key = `${actor.accountId}/${fileId}`;
+  const arrivals = uploads.get(key) ?? { count: 0, currentForCount: 0 };
+  const ahead = arrivals.newest;
+  const ownCount = ++arrivals.count;
+  const submitted = Promise.withResolvers<void>();
   const stored = () =>
     node.reads.ask(uploadProgress, { accountId: actor.accountId, fileId }, caller);
 
@@ -145,31 +167,26 @@ function takePiece(node: AskedNode, request: UploadPieceRequest, caller: Caller,
     let before = await (ahead?.progress ?? stored().catch(() => undefined));
     if (before?.received !== offset) {
       await ahead?.settled;
-      await node.becomeCurrent(caller);
+      // After a failover a whole window may be out of place. Its pieces share this round trip.
+      if (arrivals.currentForCount < ownCount) {
+        const { count } = arrivals;
+        await node.becomeCurrent(caller);
+        arrivals.currentForCount = count;
+      }
       before = await stored();
     }
     return { before, after: before.received === offset ? advance(before, request) : undefined };
   }
 
   async function record(before: Progress, after: Progress) {
-    const { folder } = before;
-    const content =
-      folder === ""
-        ? { data, pieceSha256: NO_BYTES }
-        : { data: NO_BYTES, pieceSha256: sha256Of(data) };
-    const hashes = { hashBefore: before.hash, hashAfter: after.hash };
-    const command = node.command(
-      "uploadPiece",
-      { ...request, ...content, ...hashes, size: data.length },
-      actor,
-    );
-    if (folder === "") await checkDisk(node, before);
-    else await storePiece(node, { folder, fileId, at: offset, sha256: content.pieceSha256 }, data);
-    await ahead?.settled;
-    // Also if the caller has left: what is in the bucket should count.
-    const submitted = node.submit(command, { ...caller, signal: undefined });
-    const givesWay = folder === "" && othersWrite(node);
-    return (await (givesWay ? node.throttled(submitted, SHARE_OF_TIME) : submitted)).response;
+    const command = await preparePiece(node, request, actor, before, after);
+    await ahead?.submitted;
+    const submit = () => {
+      submitted.resolve();
+      // Also if the caller has left: what is in the bucket should count.
+      return node.submit(command, { ...caller, signal: undefined });
+    };
+    return (await (before.folder === "" ? node.chunkQueue.add(caller, submit) : submit())).response;
   }
 
   const hashed = hash();
@@ -180,26 +197,41 @@ function takePiece(node: AskedNode, request: UploadPieceRequest, caller: Caller,
       revision: node.accessCache.appliedIndex,
     }).finish();
   });
-  const leave = () => newest.get(key) === own && newest.delete(key);
-  const own: Ahead = {
+  arrivals.newest = {
     progress: hashed.then(
       ({ after }) => after,
       () => undefined,
     ),
-    settled: answer.then(leave, leave),
+    submitted: submitted.promise,
+    settled: Promise.allSettled([answer, ahead?.settled]).then(() => {
+      submitted.resolve();
+      if (arrivals.count === ownCount) uploads.delete(key);
+    }),
   };
-  newest.set(key, own);
+  uploads.set(key, arrivals);
   return answer;
 }
 
-const lastChunkAt = onePer((_node: AskedNode) => ({ revision: 0 }));
-
-/** Whether the log has grown by more than this node's last chunk. Ask once for each. */
-function othersWrite(node: AskedNode): boolean {
-  const [last, revision] = [lastChunkAt(node), node.accessCache.appliedIndex];
-  const count = revision - last.revision;
-  last.revision = revision;
-  return count > 1;
+/** The piece's command, once the bucket has its data, or the disk has room for it. */
+async function preparePiece(
+  node: AskedNode,
+  request: UploadPieceRequest,
+  actor: Actor,
+  before: Progress,
+  after: Progress,
+): Promise<Command> {
+  const { fileId, offset, data } = request;
+  const { folder } = before;
+  const content =
+    folder === ""
+      ? { data, pieceSha256: NO_BYTES }
+      : { data: NO_BYTES, pieceSha256: sha256Of(data) };
+  const hashes = { hashBefore: before.hash, hashAfter: after.hash };
+  const draft = { ...request, ...content, ...hashes, size: data.length };
+  const command = node.command("uploadPiece", draft, actor);
+  if (folder === "") await checkDisk(node, before);
+  else await storePiece(node, { folder, fileId, at: offset, sha256: content.pieceSha256 }, data);
+  return command;
 }
 
 /** Files give way before a full disk stops messages. Each chunk is in the log and in the chat. */
@@ -227,8 +259,10 @@ function advance(
 const uploadPiece = write("uploadPiece", {
   since: STATE_VERSION_0_3_0,
   isRateLimited: true,
-  serve: (node, request, caller, actor) =>
-    inFlight(node, actor.accountId, () => takePiece(node, request, caller, actor)),
+  serve(node, request, caller, actor) {
+    const places = request.data.length > LIMITS.fileChunkBytesMax ? 1 : PLACES_PER_CHUNK;
+    return inFlight(node, actor.accountId, () => takePiece(node, request, caller, actor), places);
+  },
   check({ fileId, offset, size, data, pieceSha256, hashBefore, hashAfter, preview }) {
     const { fileChunkBytesMax, filePreviewBytesMax: previewMax } = LIMITS;
     const hasContent =

@@ -156,7 +156,7 @@ export const MESSAGES = {
   async "send-file"(me, roomId) {
     const { calls, random } = me;
     if (!maySend(me)) return;
-    const pieces = random.chance(0.15) ? random.between(1, 2) : 0;
+    const pieces = random.chance(0.15) ? random.between(1, 6) : 0;
     const size = pieces * LIMITS.fileChunkBytesMax + random.between(1, 2_000);
     const bytes = new Uint8Array(size).fill(random.int(256));
     bytes.set(random.bytes(Math.min(16, size)));

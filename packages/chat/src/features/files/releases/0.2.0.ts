@@ -19,8 +19,8 @@ export const upload = write("upload", {
   isRateLimited: true,
   serve(node, request, caller, actor) {
     const command = node.command("upload", request, actor);
-    const submit = () => node.submit(command, caller).then(({ response }) => response);
-    return inFlight(node, actor.accountId, submit);
+    const submit = () => node.chunkQueue.add(caller, () => node.submit(command, caller));
+    return inFlight(node, actor.accountId, submit).then(({ response }) => response);
   },
   normalise: (draft) => ({ ...draft, name: validateFileName(draft.name) }),
   normalised: LINES.fileName.what,
