@@ -56,7 +56,7 @@ export interface ClientOptions extends CarrierOption {
   readonly clusterId?: string | undefined;
   /** The highest revision seen earlier (P4). */
   readonly seenRevision?: number | undefined;
-  /** Go to the leader's node when it is known; by default clients spread over the nodes. */
+  /** Go to the leader's node when it is known; by default clients spread over the nearest ones. */
   readonly preferLeader?: boolean | undefined;
   /**
    * Subscriptions also deliver the kinds of events that came after 0.2.0, and any that later

@@ -9,6 +9,7 @@ import { Connection, type ConnectionListener } from "./connection/connection.ts"
 import type { Phase } from "./connection/connection-machine.ts";
 import type { Hedging } from "./connection/hedging.ts";
 import type { Link } from "./connection/link.ts";
+import { Nearest } from "./connection/nearest.ts";
 import { OwnFocus } from "./connection/own-focus.ts";
 import { SignIn } from "./connection/sign-in.ts";
 import { Signals } from "./events/signals.ts";
@@ -39,6 +40,7 @@ export class ClientCore implements ConnectionListener {
   readonly outbox: Outbox;
   /** Call it whenever `ClientState` may have changed. */
   readonly changed: () => void;
+  readonly #nearest: Nearest | undefined;
   readonly #unreachedAlarm: Alarm;
   phase: Phase = "idle";
   /** Of the node in use, or the last one. */
@@ -67,6 +69,7 @@ export class ClientCore implements ConnectionListener {
     this.subscribing = new Subscribing(this);
     this.signals = new Signals(this.clock, this.connection);
     this.outbox = new Outbox(this, options);
+    this.#nearest = options.preferLeader ? undefined : new Nearest(this);
   }
 
   async start(): Promise<void> {
@@ -82,6 +85,7 @@ export class ClientCore implements ConnectionListener {
     this.phase = "closed";
     this.connection.dispatch("stop");
     this.cluster.close();
+    this.#nearest?.close();
     this.#unreachedAlarm.cancel();
     this.exchange.close();
     this.calls.close();
@@ -109,6 +113,7 @@ export class ClientCore implements ConnectionListener {
 
   onCluster(view: ClusterView): void {
     this.cluster.update(view);
+    this.#nearest?.review();
   }
 
   onOnline(link: Link): void {

@@ -2,6 +2,9 @@
 import { LIMITS } from "@parley/protocol";
 
 export const TIMING = {
+  /** Where the round trips of a write take longer, `Distance` stretches the waits for nodes. */
+  unstretchedWriteMs: 350,
+  stretchMax: 4,
   /** To open the transport, and again to be welcomed; grows with an address's failures. */
   dialMs: 1_500,
   dialGrowthMax: 3,
@@ -11,6 +14,8 @@ export const TIMING = {
   silenceMs: 3_000,
   /** … and is lost when the probe that follows is not answered within this. */
   probeMs: 500,
+  /** The same for a distant node. Even that is left within 4 s. */
+  probeMsMax: 900,
   /** A hidden client's node shows a sign of life every 25 s. */
   hiddenSilenceMs: 30_000,
   /** Bounds on what a crowded node can ask of its clients: see `Pace`. */
@@ -33,6 +38,13 @@ export const TIMING = {
   quorumGraceMs: 1_000,
   /** Between two searches for a better node. */
   seekPauseMs: 2_000,
+  /** A client moves only to a node that is nearer by this much, and by a third. */
+  nearerByMsMin: 20,
+  /** It looks for one after one to two such pauses. Each trial doubles the pause. */
+  nearerPauseMsMin: 10_000,
+  nearerPauseMsMax: 160_000,
+  /** How long an app may take to answer a person's command or click on the same session. */
+  appAnswerMs: 30_000,
   /** A failed dial is reported after this, if the cluster still hears from the node. */
   unreachedShownMs: 4_000,
   /** What a node gets to answer one attempt; the request itself may live longer. */

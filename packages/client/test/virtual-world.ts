@@ -93,7 +93,7 @@ export class FakeSession {
 
   /** Like everything a transport reports, it arrives in a turn of its own. */
   sendBytes(bytes: Uint8Array): void {
-    queueMicrotask(() => {
+    this.node.afterRoundTrip(() => {
       if (!this.closed && this.node.mode !== "stopped") this.#events.onFrame(bytes);
     });
   }
@@ -160,6 +160,9 @@ export class FakeNode {
   takesStandby = false;
   hasQuorum = true;
   revision = 10;
+  /** From the client. */
+  roundTripMs = 0;
+  members: ClusterView["members"] | undefined;
   onRequest: ((session: FakeSession, request: SentRequest) => void) | undefined;
   readonly #cluster: FakeCluster;
 
@@ -169,12 +172,18 @@ export class FakeNode {
     this.address = `node${id}:1`;
   }
 
+  afterRoundTrip(action: () => void): void {
+    if (this.roundTripMs === 0) queueMicrotask(action);
+    else this.#cluster.clock.after(this.roundTripMs, action);
+  }
+
   wallMs(): number {
     return this.#cluster.clock.wallMs() + this.#cluster.wallOffsetMs;
   }
 
   view(): ClusterView {
-    return { ...this.#cluster.view(), hasQuorum: this.hasQuorum };
+    const view = this.#cluster.view();
+    return { ...view, hasQuorum: this.hasQuorum, members: this.members ?? view.members };
   }
 
   get session(): FakeSession {

@@ -192,6 +192,12 @@ export class AddressBook {
     return this.#named.filter((one) => one === address).length !== 1;
   }
 
+  /** The address that leads to this node alone, if it has one. */
+  ownAddressOf(nodeId: number): string | undefined {
+    const isOwn = (entry: Entry) => entry.nodeId === nodeId && !this.mayBeProxy(entry.address);
+    return [...this.#entries.values()].find(isOwn)?.address;
+  }
+
   sameNode(one: string, other: string): boolean {
     if (one === other) return true;
     const nodeId = this.#entries.get(one)?.nodeId ?? 0;
@@ -225,6 +231,8 @@ export class AddressBook {
       Math.max(0, entry.notBeforeMs - nowMs),
       avoided ? 1 : 0,
       nowMs - entry.notBeforeMs < FAILURES_FADE_MS ? this.failures(entry.address) : 0,
+      // After the failures, so that it is tried once the others have failed: views grow old.
+      this.seemsDown(entry.address) ? 1 : 0,
       entry.hasQuorum === false ? 1 : 0,
       options.preferLeader === true && entry.nodeId !== this.#leaderId ? 1 : 0,
     ];

@@ -5,11 +5,13 @@ import type { ClusterView, NodePosition, Welcome } from "@parley/protocol";
 import type { Clock, Random } from "../ports.ts";
 import { TIMING } from "../timing.ts";
 import { Alarm, Listeners } from "../waiting.ts";
+import type { Connection } from "./connection.ts";
 import type { Hedging } from "./hedging.ts";
 
 interface Needs {
   readonly clock: Clock;
   readonly random: Random;
+  readonly connection: Pick<Connection, "distance">;
   readonly hedging: Pick<Hedging, "seek" | "unseek">;
   /** `id` has changed. */
   onNewCluster(): void;
@@ -104,7 +106,7 @@ export class ClusterTracker {
   }
 
   update(view: ClusterView): void {
-    const { clock, hedging } = this.#needs;
+    const { clock, connection, hedging } = this.#needs;
     this.view = view;
     this.#viewAtMs = clock.monotonicMs();
     this.#useId(view.clusterId);
@@ -116,7 +118,7 @@ export class ClusterTracker {
       this.#needs.onQuorum();
     } else {
       this.#noQuorumSinceMs ??= this.#viewAtMs;
-      this.#quorumAlarm.setIfIdle(TIMING.quorumGraceMs, () => {
+      this.#quorumAlarm.setIfIdle(connection.distance.stretch(TIMING.quorumGraceMs), () => {
         hedging.seek("quorum", ({ cluster }) => cluster?.hasQuorum === true);
       });
     }

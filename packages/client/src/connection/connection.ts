@@ -18,6 +18,7 @@ import {
   type ConnectionState,
   transition,
 } from "./connection-machine.ts";
+import { Distance, needsSample } from "./distance.ts";
 import { Hedging } from "./hedging.ts";
 import { Link, type LinkListener } from "./link.ts";
 import type { OwnFocus } from "./own-focus.ts";
@@ -75,6 +76,7 @@ interface Wishes {
 const ONLINE: ReadonlySet<ConnectionState> = new Set(["online", "probing", "hedging", "racing"]);
 
 export class Connection implements LinkListener {
+  readonly distance = new Distance();
   readonly hedging: Hedging;
   readonly pace: Pace;
   readonly standby: Standby;
@@ -94,7 +96,6 @@ export class Connection implements LinkListener {
   readonly #livenessAlarm: Alarm;
   readonly #helloAlarm: Alarm;
   #retryAfterMs = 0;
-  #nonce = 0;
   readonly #events: ConnectionEvent[] = [];
   #dispatching = false;
 
@@ -108,10 +109,10 @@ export class Connection implements LinkListener {
     "arm-greet": () => this.#armAttempt(),
     // A probe that is under way keeps its deadline (P7).
     "arm-probe": () => {
-      if (!this.#stateAlarm.isSet) this.#arm(TIMING.probeMs);
+      if (!this.#stateAlarm.isSet) this.#arm(this.distance.probeMs);
     },
     disarm: () => this.#stateAlarm.cancel(),
-    ping: () => this.link?.post({ ping: { nonce: ++this.#nonce } }),
+    ping: () => this.link?.ping(),
     close: () => {
       this.link?.close();
       this.link = undefined;
@@ -183,7 +184,7 @@ export class Connection implements LinkListener {
   greetAgain(): void {
     if (this.link?.welcome === undefined) return;
     this.#greet(this.link, true);
-    this.#helloAlarm.setIfIdle(2 * TIMING.dialMs, () => {
+    this.#helloAlarm.setIfIdle(this.distance.stretch(2 * TIMING.dialMs), () => {
       if (this.link?.settled === false) this.broken("the node didn't answer the hello");
     });
   }
@@ -237,7 +238,8 @@ export class Connection implements LinkListener {
   dialMs(address = ""): number {
     const { book } = this.#needs;
     const growth = Math.min(TIMING.dialGrowthMax, 1 + book.failures(address) / 2);
-    return TIMING.dialMs * growth + (book.seemsDown(address) ? 0 : this.pace.dialPatienceMs);
+    const patienceMs = book.seemsDown(address) ? 0 : this.pace.dialPatienceMs;
+    return this.distance.stretch(TIMING.dialMs) * growth + patienceMs;
   }
 
   onOpen(link: Link): void {
@@ -248,6 +250,7 @@ export class Connection implements LinkListener {
     const isProbing = this.#stateAlarm.isSet && ONLINE.has(this.state);
     if (isProbing && link === this.link) this.dispatch("heard");
     if (link === this.link) this.pace.learn(frame);
+    if (link === this.link && frame.pong) this.distance.learn(link);
     if (frame.welcome !== undefined) this.#onWelcome(link, frame.welcome);
     if (link.isOpen && link.welcome) this.#listener.onFrame(link, frame, link === this.link);
     if (!link.isOpen) return;
@@ -315,7 +318,8 @@ export class Connection implements LinkListener {
 
   #armAttempt(): void {
     const { link, pace, trouble } = this;
-    this.#arm(link?.wasStandby ? pace.standbyMs(trouble) : this.dialMs(this.#address));
+    const standbyMs = this.distance.stretch(TIMING.dialMs) + pace.standbyPatienceMs(trouble);
+    this.#arm(link?.wasStandby ? standbyMs : this.dialMs(this.#address));
   }
 
   #arm(delayMs: number): void {
@@ -357,7 +361,10 @@ export class Connection implements LinkListener {
     if (link.welcome !== undefined) link.welcome = { ...link.welcome, cluster: view };
     this.#needs.book.quorum(link.address, view.hasQuorum);
     const grew = this.#needs.book.learn(view);
-    if (link === this.link) this.#listener.onCluster(view);
+    if (link === this.link) {
+      this.distance.learn(link);
+      this.#listener.onCluster(view);
+    }
     if (grew) this.dispatch("reconsider");
   }
 
@@ -390,7 +397,10 @@ export class Connection implements LinkListener {
       this.#effects.ping();
       nextMs = silenceMs - sinceMs;
     } else nextMs = pingAfterMs - sinceMs;
-    this.#livenessAlarm.set(nextMs, () => this.#watch());
+    this.#livenessAlarm.set(nextMs, () => {
+      if (needsSample(link)) link.ping();
+      this.#watch();
+    });
   }
 
   #stopWatching(): void {

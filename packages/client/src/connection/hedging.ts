@@ -11,7 +11,7 @@ import type { Link } from "./link.ts";
 interface Needs {
   readonly clock: Clock;
   readonly random: Random;
-  readonly book: Pick<AddressBook, "choose" | "failed" | "mayBeProxy" | "quorum">;
+  readonly book: Pick<AddressBook, "choose" | "failed" | "mayBeProxy" | "quorum" | "seemsDown">;
 }
 
 /** The connection whose primary link the hedge competes with. */
@@ -21,9 +21,13 @@ type Hedged = Pick<
 >;
 
 interface Goal {
-  readonly kind: "quorum" | "revision" | "leader";
+  readonly kind: "quorum" | "revision" | "leader" | "nearer";
   readonly accepts: (welcome: Welcome) => boolean;
 }
+
+/** Whether the primary can't serve, and is not merely slower than another node might be. */
+const isUrgent = (kind: Goal["kind"] | undefined): boolean =>
+  kind === "quorum" || kind === "revision";
 
 export class Hedging {
   readonly #needs: Needs;
@@ -45,9 +49,9 @@ export class Hedging {
     this.#searchAlarm = new Alarm(needs.clock);
   }
 
-  /** Looks for a better node while the session continues. Any other goal outranks `leader`. */
+  /** Looks for a better node while the session continues. Only an urgent goal replaces another. */
   seek(kind: Goal["kind"], accepts: Goal["accepts"]): void {
-    if (this.#goal !== undefined && (kind === this.#goal.kind || kind === "leader")) return;
+    if (this.#goal !== undefined && (kind === this.#goal.kind || !isUrgent(kind))) return;
     this.dropGoal();
     this.#goal = { kind, accepts };
     if (this.link?.welcome !== undefined) this.judge(this.link, this.link.welcome);
@@ -107,8 +111,8 @@ export class Hedging {
       if (this.#goal === undefined) this.#tried.clear();
       this.#pause();
       this.#connection.dispatch("hedge-lost");
-    } else if (candidate.waitMs > 0) {
-      // It has just failed. The next search will try it again.
+    } else if (candidate.waitMs > 0 || this.#isKnownDown(candidate.address)) {
+      // The next search will consider it again.
       this.#ruleOut(candidate.address);
       this.dial(primary);
     } else {
@@ -145,6 +149,12 @@ export class Hedging {
     return link;
   }
 
+  /** A node that can't serve may be wrong about the others, and a standby speaks for itself. */
+  #isKnownDown(address: string): boolean {
+    if (isUrgent(this.#goal?.kind) || address === this.#connection.standby.address) return false;
+    return this.#needs.book.seemsDown(address);
+  }
+
   /** That spares a handshake, which a crowd's nodes can least afford when they are slow. */
   #overStandby(): Candidate | undefined {
     const { address } = this.#connection.standby;
@@ -160,9 +170,12 @@ export class Hedging {
   }
 
   #tryNext({ address }: Link): void {
-    this.#ruleOut(address);
+    // Only the standby's node was found to be nearer.
+    const isOver = this.#goal?.kind === "nearer";
+    if (isOver) this.dropGoal();
+    else this.#ruleOut(address);
     this.#connection.dispatch("hedge-lost");
-    this.#connection.dispatch("unanswered");
+    if (!isOver) this.#connection.dispatch("unanswered");
   }
 
   #ruleOut(address: string): void {

@@ -35,12 +35,19 @@ export class Link {
   /** What the node was told last. */
   focus: Focus | undefined;
   heardAtMs: number;
+  pings = 0;
+  pongs = 0;
+  /** The quickest answer to the dial or to a ping. The round trip is no longer than this. */
+  quickestMs = Number.POSITIVE_INFINITY;
+  /** Of the latest ping, or else of the dial. */
+  #askedAtMs: number;
 
   constructor(address: string, transport: Transport, clock: Clock, listener: LinkListener) {
     this.address = address;
     this.#clock = clock;
     this.#listener = listener;
     this.heardAtMs = clock.monotonicMs();
+    this.#askedAtMs = this.heardAtMs;
     this.#stream = transport.dial(address, {
       onOpen: () => this.#listener.onOpen(this),
       onFrame: (bytes) => this.#receive(bytes),
@@ -60,6 +67,16 @@ export class Link {
   /** The node sends signs of life unasked. */
   get isQuiet(): boolean {
     return this.focus !== undefined && this.welcome?.heedsFocus === true;
+  }
+
+  /** 0 until a ping has been answered. */
+  get roundTripMs(): number {
+    return this.pongs > 0 ? this.quickestMs : 0;
+  }
+
+  ping(): void {
+    this.#askedAtMs = this.#clock.monotonicMs();
+    this.post({ ping: { nonce: ++this.pings } });
   }
 
   /** To its new listener it is a link that has just opened. */
@@ -108,6 +125,10 @@ export class Link {
       return;
     }
     this.heardAtMs = this.#clock.monotonicMs();
+    const isPong = this.pings > 0 && frame.pong?.nonce === this.pings;
+    if (isPong) this.pongs += 1;
+    if (isPong || (frame.welcome !== undefined && this.pings === 0))
+      this.quickestMs = Math.min(this.quickestMs, this.heardAtMs - this.#askedAtMs);
     this.#listener.onFrame(this, frame);
   }
 }

@@ -76,9 +76,9 @@ export class Pace {
     return Math.min(firstMs * widening(Math.max(0, this.#turns - 1)), TIMING.takeoverMsMax);
   }
 
-  /** How long a standby may take to answer. After silence it may be dead too. */
-  standbyMs(trouble: Trouble | undefined): number {
-    return TIMING.dialMs + (trouble?.kind === "timeout" ? 0 : this.dialPatienceMs);
+  /** The same for a standby. After silence it may be dead too. */
+  standbyPatienceMs(trouble: Trouble | undefined): number {
+    return trouble?.kind === "timeout" ? 0 : this.dialPatienceMs;
   }
 
   /** How much longer than usual a call may take before another node is tried. */

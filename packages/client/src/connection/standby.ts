@@ -13,13 +13,18 @@ interface Needs {
   readonly clock: Clock;
   readonly random: Random;
   readonly transport: Transport;
-  readonly book: Pick<AddressBook, "choose" | "mayBeProxy">;
+  readonly book: Pick<AddressBook, "choose" | "mayBeProxy" | "seemsDown">;
   readonly focus: Pick<OwnFocus, "current">;
 }
 
 const HELLO = {
-  ...{ protocolVersion: PROTOCOL_VERSION, token: "", clusterId: "", standby: true },
-  ...{ subscribe: false, afterRevision: 0, maxCatchUpEvents: 0 },
+  protocolVersion: PROTOCOL_VERSION,
+  token: "",
+  clusterId: "",
+  standby: true,
+  subscribe: false,
+  afterRevision: 0,
+  maxCatchUpEvents: 0,
 };
 /** So the node shows a sign of life only every 25 s. */
 const FOCUS = { roomIds: [], positions: false, hidden: true };
@@ -73,6 +78,20 @@ export class Standby implements LinkListener {
     this.#alarm.set(Math.max(lastTurnMs, spanMs) + random.int(2 * spanMs), () => this.#dial());
   }
 
+  /** Replaces the link with one to this address, also outside a crowd. */
+  open(address: string): Link {
+    const { clock, transport } = this.#needs;
+    this.close();
+    this.#wantedAtMs = clock.monotonicMs();
+    this.#link = new Link(address, transport, clock, this);
+    this.#link.greet(HELLO, FOCUS);
+    return this.#link;
+  }
+
+  has(link: Link): boolean {
+    return link === this.#link;
+  }
+
   close(): void {
     this.#alarm.cancel();
     this.#link?.close();
@@ -108,13 +127,11 @@ export class Standby implements LinkListener {
   }
 
   #dial(): void {
-    const { book, clock, transport } = this.#needs;
+    const { book, clock } = this.#needs;
     const own = this.#connection.link?.address;
     if (own === undefined || !this.#isWanted) return;
     const other = book.choose(clock.monotonicMs(), { except: new Set([own]) })?.address;
     const address = other ?? (book.mayBeProxy(own) ? own : undefined);
-    if (address === undefined) return;
-    this.#link = new Link(address, transport, clock, this);
-    this.#link.greet(HELLO, FOCUS);
+    if (address !== undefined && (address === own || !book.seemsDown(address))) this.open(address);
   }
 }

@@ -45,7 +45,7 @@ interface Needs {
     ClusterTracker,
     "seenRevision" | "observe" | "patienceMs" | "requestTimeMs"
   >;
-  readonly connection: Pick<Connection, "leaveIfAtFault" | "tokenRefused">;
+  readonly connection: Pick<Connection, "leaveIfAtFault" | "tokenRefused" | "distance">;
   /** With these two, a read looks for a node that is not behind. */
   readonly hedging: Pick<Hedging, "seek" | "unseek">;
   readonly book: Pick<AddressBook, "allAmong">;
@@ -73,6 +73,8 @@ export class Calls {
   readonly pending = new Set<Call>();
   /** Every node was just found to be behind. Until this time, reads accept stale data. */
   relaxedUntilMs = 0;
+  /** When the last call ended that only one node may get. */
+  unhedgedAtMs = Number.NEGATIVE_INFINITY;
   readonly requestIds: Uuid7Source;
   readonly #needs: Needs;
   readonly #callsMax: number;
@@ -84,6 +86,12 @@ export class Calls {
       { wallMs: () => needs.cluster.requestTimeMs() },
       needs.random,
     );
+  }
+
+  /** Whether the session could move without repeating a call, or missing an app's answer to one. */
+  get isIdle(): boolean {
+    const sinceMs = this.#needs.clock.monotonicMs() - this.unhedgedAtMs;
+    return this.pending.size === 0 && sinceMs > TIMING.appAnswerMs;
   }
 
   call<N extends CallName>(
@@ -217,6 +225,7 @@ class Call implements Ask {
     this.#alarm.cancel();
     this.#needs.exchange.withdraw(this.#exchangeId);
     this.#calls.pending.delete(this);
+    if (this.forbidsHedge) this.#calls.unhedgedAtMs = this.#needs.clock.monotonicMs();
     if (this.awaits === "node") this.#calls.releaseGoal();
     this.result.settle(outcome);
   }
@@ -282,7 +291,8 @@ class Call implements Ask {
     this.#calls.relaxHopeless();
     if (this.awaits !== "node") return;
     const sinceMs = this.#needs.clock.monotonicMs() - this.#startedAtMs;
-    this.#alarm.set(Math.max(0, TIMING.behindMs - sinceMs), () => this.relax());
+    const behindMs = this.#needs.connection.distance.stretch(TIMING.behindMs);
+    this.#alarm.set(Math.max(0, behindMs - sinceMs), () => this.relax());
     this.#needs.hedging.seek("revision", ({ revision, cluster }) => {
       return !this.#isWrite && (revision >= needed || cluster?.hasQuorum === true);
     });

@@ -36,7 +36,7 @@ export interface Ask {
 
 interface Needs {
   readonly clock: Clock;
-  readonly connection: Pick<Connection, "broken" | "pace" | "standby">;
+  readonly connection: Pick<Connection, "broken" | "distance" | "pace" | "standby">;
   readonly hedging: Pick<Hedging, "overdue" | "settled" | "won">;
 }
 
@@ -229,14 +229,14 @@ export class Exchange {
 
   /** When the first request will have been unanswered for too long. */
   #overdueAtMs(): number {
-    const { pace, standby } = this.#needs.connection;
+    const { distance, pace, standby } = this.#needs.connection;
     const needsDial = standby.address === undefined;
     let atMs = Number.POSITIVE_INFINITY;
     for (const { primary, ask } of this.#pending.values()) {
       const patienceMs = ask.isPatient || needsDial ? pace.patienceMs : 0;
       if (primary) atMs = Math.min(atMs, primary.sentAtMs + patienceMs);
     }
-    return atMs + TIMING.unansweredMs;
+    return atMs + distance.stretch(TIMING.unansweredMs);
   }
 }
 

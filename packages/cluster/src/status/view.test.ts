@@ -44,3 +44,12 @@ test("a new role and a member that is gone are told at once", () => {
   views.look([member(1, true)], 100);
   expect(views.now).toEqual([member(1, true)]);
 });
+
+test("a round trip is reported if it is long, and again only after a clear change", () => {
+  const views = new MemberViews();
+  const reported = [0, 19, 21, 18, 1, 100, 110, 85, 130].map((roundTripMs) => {
+    views.look([{ nodeId: 2, role: 1, heard: true, clockDiffers: false, roundTripMs }], 0);
+    return views.now[0]?.roundTripMs;
+  });
+  expect(reported).toEqual([undefined, undefined, 21, 21, undefined, 100, 100, 100, 130]);
+});

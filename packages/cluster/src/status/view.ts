@@ -4,17 +4,21 @@ import type { RawNode } from "@parley/raft";
 import type { Members } from "../membership/members.ts";
 import { isWitness, roleOf } from "../membership/membership.ts";
 import type { PeerLiveness } from "../peers/peer-liveness.ts";
+import type { RoundTrips } from "../peers/round-trips.ts";
 import type { Application } from "../state-machine.ts";
 import type { ClusterClock } from "../time/cluster-clock.ts";
 
 /** A member that comes and goes is reported at most this often. */
 export const HEARD_HOLD_MS = 3_000;
+/** A round trip is reported anew when it has changed by this much, and by a quarter. */
+const ROUND_TRIP_STEP_MS = 20;
 
 interface Needs {
   readonly time: Pick<ClusterClock, "differs" | "monotonicMs">;
   readonly raft: Pick<RawNode, "lead" | "term">;
   readonly members: Members;
   readonly liveness: Pick<PeerLiveness, "hasQuorum" | "staleMs">;
+  readonly roundTrips: Pick<RoundTrips, "report">;
   readonly application: Pick<Application, "onViewChanged">;
   /** Whether a member is this node, or is live and has a link from it. */
   reaches(raftId: number): boolean;
@@ -55,11 +59,13 @@ export class View {
   /** Tells the application if the view has changed. */
   publish(isForced = false): void {
     const { members, time, application } = this.#node;
+    const tripsUs = new Map(this.#node.roundTrips.report().map((to) => [to.peerId, to.durationUs]));
     const current = members.servers().map((server) => ({
       nodeId: server.nodeId,
       role: roleOf(members.membership, server),
       heard: this.#node.reaches(server.raftId),
       clockDiffers: time.differs(server.raftId),
+      roundTripMs: Math.round((tripsUs.get(server.nodeId) ?? 0) / 1_000),
     }));
     this.#members.look(current, time.monotonicMs());
     const view = this.now();
@@ -74,6 +80,14 @@ function isSameView(a: ClusterView, b: ClusterView): boolean {
   if (a.leaderId !== b.leaderId || a.term !== b.term || a.hasQuorum !== b.hasQuorum) return false;
   const names = ({ nodes }: ClusterView) => nodes.map((node) => Object.values(node).join(" "));
   return a.members === b.members && (a.nodes === b.nodes || names(a).join() === names(b).join());
+}
+
+/** What to report of a measured round trip, so that jitter changes no view. */
+function steadyRoundTripMs(measuredMs = 0, reportedMs = 0): number | undefined {
+  const stepMs = Math.max(ROUND_TRIP_STEP_MS, reportedMs / 4);
+  const isSteady = Math.abs(measuredMs - reportedMs) < stepMs && measuredMs > reportedMs / 2;
+  const ms = isSteady ? reportedMs : measuredMs;
+  return ms < ROUND_TRIP_STEP_MS ? undefined : ms;
 }
 
 export class MemberViews {
@@ -91,14 +105,19 @@ export class MemberViews {
     for (const nodeId of this.#turnedMs.keys()) if (!ids.has(nodeId)) this.#turnedMs.delete(nodeId);
   }
 
-  #viewOf(member: MemberView, before: MemberView | undefined, nowMs: number): MemberView {
+  #viewOf(measured: MemberView, before: MemberView | undefined, nowMs: number): MemberView {
+    const roundTripMs = steadyRoundTripMs(measured.roundTripMs, before?.roundTripMs);
+    const member = { ...measured, roundTripMs };
     if (before === undefined) return member;
     const turnedMs = this.#turnedMs.get(member.nodeId) ?? Number.NEGATIVE_INFINITY;
     if (member.heard !== before.heard && nowMs - turnedMs >= HEARD_HOLD_MS) {
       this.#turnedMs.set(member.nodeId, nowMs);
       return member;
     }
-    const isSame = member.role === before.role && member.clockDiffers === before.clockDiffers;
+    const isSame =
+      member.role === before.role &&
+      member.clockDiffers === before.clockDiffers &&
+      roundTripMs === before.roundTripMs;
     return isSame ? before : { ...member, heard: before.heard };
   }
 }
