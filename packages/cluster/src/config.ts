@@ -107,7 +107,7 @@ export function inheritedSettings(
   // Releases before 0.5.0 don't say, but only an operator changes the default.
   const isElectionTimeoutFixed =
     told.isElectionTimeoutFixed ??
-    told.electionTicks * told.tickMs !== electionMsOf(CLUSTER_TUNING);
+    told.electionTicks !== defaultElectionTicks(told.tickMs, told.heartbeatTicks);
   return {
     ...(sections.includes("timing") && { ...timing, isElectionTimeoutFixed }),
     ...(sections.includes("autopilot") && { autopilotDeadMs, autopilotVotersMin }),
@@ -116,6 +116,14 @@ export function inheritedSettings(
 
 export function electionMsOf({ electionTicks, tickMs }: ClusterTuning): number {
   return electionTicks * tickMs;
+}
+
+/** With fewer ticks, nodes would often draw the same timeout and split the vote. */
+const ELECTION_TICKS_DEFAULT_MIN = 30;
+
+export function defaultElectionTicks(tickMs: number, heartbeatTicks: number): number {
+  const ticks = Math.round(electionMsOf(CLUSTER_TUNING) / tickMs);
+  return Math.max(ticks, ELECTION_TICKS_DEFAULT_MIN, 3 * heartbeatTicks);
 }
 
 /** A deadline between peers grows by so many round trips: TCP can resend a packet twice in them. */

@@ -214,9 +214,10 @@ export interface Attempt {
 export interface PeerTransport {
   /**
    * Calls `onAnswer` later, once, if the machine at `address` accepts a connection. It does so even
-   * while the process is busy or stopped.
+   * while the process is busy or stopped. Where a name is looked up first, `onAttempt` is called as
+   * each of its addresses is tried.
    */
-  knock(address: string, onAnswer: () => void): Attempt;
+  knock(address: string, onAnswer: () => void, onAttempt?: () => void): Attempt;
   /**
    * Dials host:port once. No event comes before the call returns. Where certificates are checked,
    * only node `nodeId` is accepted.

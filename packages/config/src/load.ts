@@ -4,7 +4,7 @@ import { dirname, join, resolve } from "node:path";
 import { DEFAULT_TUNING, type NodeTuning } from "@parley/chat/config";
 import {
   type ConfiguredNode,
-  electionMsOf,
+  defaultElectionTicks,
   INHERITABLE_SECTIONS,
   type InheritableSection,
 } from "@parley/cluster/config";
@@ -43,8 +43,6 @@ import { decode, nameOf, type Path, Source, withPlainSigns } from "./source.ts";
 
 /** A configuration larger than this is a mistake (P11). */
 const FILE_BYTES_MAX = 1024 * 1024;
-/** With fewer ticks, nodes would often draw the same timeout and split the vote. */
-const ELECTION_TICKS_DEFAULT_MIN = 30;
 
 export interface ServerNode extends ConfiguredNode {
   /** As others reach it. */
@@ -231,7 +229,7 @@ function tuningOf(file: ConfigFile, source: Source): NodeTuning {
   const heartbeatTicks = timing.heartbeat_ms ? ticks(timing.heartbeat_ms) : base.heartbeatTicks;
   const electionTicks = timing.election_ms
     ? ticks(timing.election_ms)
-    : Math.max(ticks(electionMsOf(base)), ELECTION_TICKS_DEFAULT_MIN, 3 * heartbeatTicks);
+    : defaultElectionTicks(tickMs, heartbeatTicks);
   if (electionTicks < 3 * heartbeatTicks) {
     source.problemAt(
       ["timing"],

@@ -8,6 +8,7 @@ const tuningOf = (timing: string) =>
 test.for([
   ["", 250, 250],
   ["heartbeat_ms: 100", 250, 250],
+  ["tick_ms: 50", 60, 60],
   ["election_ms: 1000", 100, 250],
   ["election_ms: 1500", 150, 150],
 ] as const)(

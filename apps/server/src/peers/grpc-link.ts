@@ -20,6 +20,8 @@ import type { DialledPeer, PeerProblems } from "./problems.ts";
 /** Sends beyond this backlog are refused (P11). */
 export const LINK_BACKLOG_BYTES_MAX = 8 * 1024 * 1024;
 const PROBE_TIMEOUT_MS = 500;
+/** TCP, TLS and the peer's verdict on our certificate take a round trip each. */
+const INSPECT_TIMEOUT_MS = 1_500;
 
 /** For SNI, which forbids IP addresses (RFC 6066, 3). Peers aren't identified by host anyway. */
 export const PEER_NAME = "peer.invalid";
@@ -154,7 +156,7 @@ export class GrpcLink implements OutgoingLink {
     const why = await probe(address, PROBE_TIMEOUT_MS);
     if (why !== "closed") return { why };
     // Something listens but no stream opened, so TLS may be the cause.
-    const problem = await inspectNode(this.#target, security?.tls, PROBE_TIMEOUT_MS);
+    const problem = await inspectNode(this.#target, security?.tls, INSPECT_TIMEOUT_MS);
     if (problem === undefined) return { why };
     security?.problems.tell(this.#target, problem);
     return { why: "rejected", detail: problem };

@@ -39,7 +39,7 @@ export function probe(address: string, timeoutMs: number): Promise<LinkEnd> {
 }
 
 /** Calls `onAnswer` if `address` accepts a connection, which is then closed. */
-export function knock(address: string, onAnswer: () => void): Attempt {
+export function knock(address: string, onAnswer: () => void, onAttempt?: () => void): Attempt {
   const target = parseAddress(address);
   if (target === undefined) return { close: () => {} };
   const socket = connect({ ...target, autoSelectFamily: true });
@@ -47,6 +47,7 @@ export function knock(address: string, onAnswer: () => void): Attempt {
     socket.destroy();
     onAnswer();
   });
+  if (onAttempt) socket.on("connectionAttempt", onAttempt);
   socket.on("error", () => {});
   return { close: () => socket.destroy() };
 }

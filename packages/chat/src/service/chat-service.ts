@@ -28,6 +28,7 @@ import { Expiries } from "./expiries.ts";
 import { FailedSignIns } from "./failed-sign-ins.ts";
 import { FanOut } from "./fan-out.ts";
 import { FlushScheduler } from "./flush-scheduler.ts";
+import { behindWaitMs } from "./freshness.ts";
 import { Refusals } from "./limits.ts";
 import { MarkBatches } from "./mark-batches.ts";
 import type { FrameSink } from "./ports.ts";
@@ -223,7 +224,7 @@ export class ChatService {
       if (request.clusterId !== "" && request.clusterId !== clusterId) {
         throw new ParleyError("WRONG_CLUSTER", "the cursor is from another cluster");
       }
-      const deadlineMs = this.#parts.clock.monotonicMs() + LIMITS.behindWaitMsMax;
+      const deadlineMs = this.#parts.clock.monotonicMs() + behindWaitMs(this.#parts.replica);
       const identity = await this.#authenticate({ ...context, deadlineMs });
       if (cancelled) return;
       checkScope(identity, BotScope.BOT_SCOPE_READ);

@@ -1,6 +1,6 @@
 // P4 on a node that is behind, and what is said when there is no quorum (P6).
-import { Consistency, RoomVisibility } from "@parley/protocol";
-import { expect, test } from "vitest";
+import { Consistency, MemberView, messageOf, RoomVisibility } from "@parley/protocol";
+import { expect, test, vi } from "vitest";
 import { World } from "../../test/support/server-world.ts";
 
 const LINEARIZABLE = { consistency: Consistency.CONSISTENCY_LINEARIZABLE };
@@ -130,4 +130,19 @@ test("whether somebody is online is filled in from the connections, late when th
   world.connect().hello({ token: bob.token });
   await world.clock.advance(5_000);
   expect(await isOnline()).toBe(true);
+});
+
+test("a node waits longer to catch up if the servers are far apart", async () => {
+  const elsewhere = await World.start();
+  const { token } = await elsewhere.register("ann");
+  const here = await World.start({ seed: 8 });
+  const members = [messageOf(MemberView, { nodeId: 2, roundTripMs: 250 })];
+  const view = { ...here.log.view(), members };
+  vi.spyOn(here.log, "view").mockReturnValue(view);
+  here.log.behind = true;
+  for (const command of elsewhere.log.commands) here.log.append(command);
+  const read = here.start("getAccount", {}, token);
+  await here.clock.advance(1_500);
+  here.log.catchUp();
+  expect((await here.clock.finish(read)).account?.username).toBe("ann");
 });

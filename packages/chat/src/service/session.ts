@@ -23,7 +23,7 @@ import { isSearchOf030Page } from "../releases/0.3.0.ts";
 import type { Dispatcher } from "./dispatcher.ts";
 import type { Flushable, FlushScheduler } from "./flush-scheduler.ts";
 import { FrameWriter } from "./frame-writer.ts";
-import type { Progress } from "./freshness.ts";
+import { behindWaitMs, type Progress } from "./freshness.ts";
 import type { MarkBatches } from "./mark-batches.ts";
 import type { FrameSink, Logger } from "./ports.ts";
 import type { Presence, PresenceWatch } from "./presence.ts";
@@ -230,7 +230,7 @@ export class Session implements SessionHandler, Flushable {
       return undefined;
     }
     const deadline = {
-      deadlineMs: this.#parts.clock.monotonicMs() + LIMITS.behindWaitMsMax,
+      deadlineMs: this.#parts.clock.monotonicMs() + behindWaitMs(this.#parts.replica),
       signal: this.#abort.signal,
     };
     return authentication.lookUpCurrent(hello.token, deadline).then((found) => {

@@ -10,7 +10,7 @@ const THIRD = 3;
 const TICK_MS = 50;
 
 /** A leader whose log the preferred server has, and hears of it all the time. */
-function leader(roundTripMs = 0) {
+function leader(roundTripMs = 0, entriesPerMs = 0, lag = 0) {
   let nowMs = 0;
   const clock = { monotonicMs: () => nowMs, wallMs: () => nowMs, after: () => ({ cancel() {} }) };
   const liveness = new PeerLiveness(clock, 1_000);
@@ -21,7 +21,11 @@ function leader(roundTripMs = 0) {
     id: SELF,
     term: 1,
     hasCommittedInTerm: true,
-    status: () => ({ commit: 9, lastIndex: 9, progress: new Map([[PREFERRED, { match: 9 }]]) }),
+    status: () => {
+      const commit = 9_000 + entriesPerMs * nowMs;
+      const lastIndex = commit + entriesPerMs * roundTripMs;
+      return { commit, lastIndex, progress: new Map([[PREFERRED, { match: commit - lag }]]) };
+    },
   };
   const membership = { voters: [SELF, PREFERRED, THIRD], votersOutgoing: [] };
   const servers = () => membership.voters.map((id) => ({ nodeId: id, raftId: id }));
@@ -121,3 +125,15 @@ test.for([
   lead(1, 60_000, priority);
   expect(handedOver).toEqual([]);
 });
+
+test.for([
+  [0, 0],
+  [20, 1],
+] as const)(
+  "at 100 ms and %i entries per ms, a lag of 2,000 allows %i transfers",
+  ([rate, transfers]) => {
+    const { handedOver, lead } = leader(100, rate, 2_000);
+    lead(1, 5_000);
+    expect(handedOver).toHaveLength(transfers);
+  },
+);

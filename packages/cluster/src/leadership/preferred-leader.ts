@@ -18,6 +18,12 @@ const CHEAPER_MS = 45_000;
 /** What the preferred server, and a majority, may lack. A transfer waits for these entries. */
 const CLOSE_ENTRIES = 256;
 
+interface LogPosition {
+  readonly atMs: number;
+  readonly commit: number;
+  readonly lastIndex: number;
+}
+
 interface Needs {
   readonly time: ClusterClock;
   readonly raft: Pick<RawNode, "id" | "term" | "status" | "hasCommittedInTerm">;
@@ -36,6 +42,8 @@ export class PreferredLeader {
   #preferred = new Streaks();
   #cheaper = new Streaks();
   #term = 0;
+  /** Oldest first. */
+  #positions: LogPosition[] = [];
 
   constructor(node: Needs) {
     this.#node = node;
@@ -48,6 +56,7 @@ export class PreferredLeader {
     if (raft.term !== this.#term) {
       this.#preferred = new Streaks();
       this.#cheaper = new Streaks();
+      this.#positions = [];
     }
     this.#term = raft.term;
     const isClockOff = time.differs(raft.id);
@@ -73,17 +82,26 @@ export class PreferredLeader {
 
   /** Those that could take over now. */
   #ableVoters(): readonly number[] {
-    const { raft, members, liveness, roundTrips, time } = this.#node;
+    const { raft, members, liveness, time } = this.#node;
     const { progress, commit, lastIndex } = raft.status();
-    // The longer the round trip, the more entries are on their way.
-    const closeEntries = CLOSE_ENTRIES * Math.max(1, roundTrips.farthestMs / NEARBY_MS);
+    const earlier = this.#earlierPosition({ atMs: time.monotonicMs(), commit, lastIndex });
     // While writes wait for a majority, a transfer would only make them wait longer.
-    if (!raft.hasCommittedInTerm || lastIndex - commit > closeEntries) return [];
+    if (!raft.hasCommittedInTerm || earlier.lastIndex - commit > CLOSE_ENTRIES) return [];
     return [...progress]
-      .filter(([, { match }]) => commit - match <= closeEntries)
+      .filter(([, { match }]) => earlier.commit - match <= CLOSE_ENTRIES)
       .map(([id]) => id)
       .filter((id) => id !== raft.id && isVoter(members.membership, id) && !members.isWitness(id))
       .filter((id) => liveness.isLive(id) && !time.differs(id) && this.#hearsAll(id));
+  }
+
+  /** Records `now`, and returns the position two round trips ago. Newer entries are in flight. */
+  #earlierPosition(now: LogPosition): LogPosition {
+    const { farthestMs } = this.#node.roundTrips;
+    const untilMs = now.atMs - (farthestMs > NEARBY_MS ? 2 * farthestMs : 0);
+    const positions = this.#positions;
+    positions.push(now);
+    while (positions[1] !== undefined && positions[1].atMs <= untilMs) positions.shift();
+    return positions[0] ?? now;
   }
 
   /** The sound members of this priority that would make writes clearly cheaper, the best first. */

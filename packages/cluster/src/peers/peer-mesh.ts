@@ -163,8 +163,8 @@ export class PeerMesh {
   }
 
   /** Whether a peer's machine is there, be its process busy or not. */
-  knock(peerId: number, onAnswer: () => void): Attempt {
-    return this.#ports.transport.knock(this.addressOf(peerId) ?? "", onAnswer);
+  knock(peerId: number, onAnswer: () => void, onAttempt?: () => void): Attempt {
+    return this.#ports.transport.knock(this.addressOf(peerId) ?? "", onAnswer, onAttempt);
   }
 
   to(peerId: number): PeerLink | undefined {

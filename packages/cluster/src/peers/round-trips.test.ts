@@ -4,7 +4,7 @@ import { PeerLiveness } from "./peer-liveness.ts";
 import { RoundTrips } from "./round-trips.ts";
 
 /** Voter 2 is connected, and voter 3 has never been. */
-function measuring() {
+function measuring(lookupMs = 0) {
   let nowMs = 0;
   let due: { atMs: number; action: () => void }[] = [];
   let knockMs = 0;
@@ -18,7 +18,10 @@ function measuring() {
   const mesh = {
     peerIds: [2, 3],
     isUp: (raftId: number) => raftId === 2,
-    knock: (_: number, onAnswer: () => void) => clock.after(knockMs, onAnswer),
+    knock: (_: number, onAnswer: () => void, onAttempt?: () => void) => {
+      if (lookupMs > 0 && onAttempt) clock.after(lookupMs, onAttempt);
+      return clock.after(lookupMs + knockMs, onAnswer);
+    },
   };
   const members = { membership: { voters: [1, 2, 3], votersOutgoing: [] }, nodeIdOf: Number };
   const roundTrips = new RoundTrips(fakeNode({ clock, mesh, members }));
@@ -67,4 +70,8 @@ test("a longer timeout revives no contact that has expired", () => {
   pass(3_000, 1);
   expect([2, 3].filter((raftId) => liveness.isLive(raftId))).toEqual([3]);
   expect(liveness.hasQuorum()).toBe(false);
+});
+
+test("a slow DNS lookup is no distance", () => {
+  expect(measuring(80).pass(2_000, 1)).toBe(1);
 });

@@ -81,15 +81,23 @@ export class RoundTrips {
 
   #sample(raftId: number, peer: Peer): void {
     const { mesh, clock } = this.#node;
-    const startMs = clock.monotonicMs();
+    let startMs = clock.monotonicMs();
     // If this process is busy, it sees the answer late. A short timer is then about as late.
     let timerMs = Number.POSITIVE_INFINITY;
-    const timer = clock.after(NEARBY_MS / 4, () => {
+    const onTimer = (): void => {
       timerMs = clock.monotonicMs() - startMs;
-    });
+    };
+    let timer = clock.after(NEARBY_MS / 4, onTimer);
+    // A DNS lookup, and attempts at other addresses, are no part of the round trip.
+    const onAttempt = (): void => {
+      timer.cancel();
+      startMs = clock.monotonicMs();
+      timerMs = Number.POSITIVE_INFINITY;
+      timer = clock.after(NEARBY_MS / 4, onTimer);
+    };
     peer.dueMs = startMs + PAUSE_MS;
     peer.knock?.close();
-    peer.knock = mesh.knock(raftId, () => {
+    const onAnswer = (): void => {
       timer.cancel();
       peer.knock?.close();
       const sampleMs = clock.monotonicMs() - startMs;
@@ -97,7 +105,8 @@ export class RoundTrips {
       if (!wasBusy) peer.samplesMs = [...peer.samplesMs, sampleMs].slice(-SAMPLES);
       const isSurprise = !wasBusy && sampleMs > 1.5 * Math.min(...peer.samplesMs) + NEARBY_MS;
       if (isSurprise || peer.samplesMs.length < SAMPLES) peer.dueMs = startMs + UNSURE_PAUSE_MS;
-    });
+    };
+    peer.knock = mesh.knock(raftId, onAnswer, onAttempt);
   }
 
   #forget(raftId: number): void {

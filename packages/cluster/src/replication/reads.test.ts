@@ -9,7 +9,9 @@ function rounds(clock: VirtualClock, run: number) {
   const random: Random = { int: () => 0, bytes: (length) => new Uint8Array(length).fill(run) };
   const raft = { readIndex: (context: Uint8Array) => ({ ok: asked.push(context) > 0 }) };
   const driver = { run: (action: () => unknown) => action() };
-  const reads = new Reads(fakeNode({ raft, driver, ports: { clock, random } }));
+  // Rounds overlap at any distance.
+  const roundTrips = { farthestMs: 250 };
+  const reads = new Reads(fakeNode({ raft, driver, roundTrips, ports: { clock, random } }));
   return { asked, reads };
 }
 

@@ -4,11 +4,10 @@ import { ParleyError } from "@parley/protocol";
 import type { RawNode } from "@parley/raft";
 import type { ClusterTuning } from "../config.ts";
 import { shuttingDown } from "../errors.ts";
-import type { RoundTrips } from "../peers/round-trips.ts";
 import type { ClusterPorts, MonotonicClock, Timer } from "../ports.ts";
 import type { Driver } from "./driver.ts";
 
-/** After this time and two round trips, a round's messages may be lost, and another one begins. */
+/** After this time another round begins: this one's messages may be lost, or have far to go. */
 const ROUND_MS_MAX = 150;
 const RUN_BYTES = 8;
 const CONTEXT_BYTES = RUN_BYTES + 8;
@@ -22,7 +21,6 @@ interface Needs {
   readonly raft: Pick<RawNode, "readIndex">;
   readonly driver: Pick<Driver, "run" | "schedulePump">;
   readonly applied: number;
-  readonly roundTrips: Pick<RoundTrips, "farthestMs">;
 }
 
 export class Reads {
@@ -89,9 +87,7 @@ export class Reads {
   }
 
   poke(hasNewLeader: boolean): void {
-    const { clock, roundTrips } = this.#node;
-    const isOverdue =
-      clock.monotonicMs() - this.#askedMs >= ROUND_MS_MAX + 2 * roundTrips.farthestMs;
+    const isOverdue = this.#node.clock.monotonicMs() - this.#askedMs >= ROUND_MS_MAX;
     if (this.#forRound.size > 0 && (hasNewLeader || isOverdue)) this.#beginRound();
   }
 

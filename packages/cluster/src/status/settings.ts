@@ -18,6 +18,8 @@ export function sharedSettings({ tuning, settings }: ClusterConfig): Setting[] {
     autopilot:
       autopilotDeadMs === 0 ? "off" : `${autopilotDeadMs} ms, ${autopilotVotersMin} voters`,
     ...settings,
+    // Releases before 0.5.0 lack it, and so are not compared.
+    "whether timing.election_ms is set": tuning.isElectionTimeoutFixed,
   };
   return bounded(Object.entries(all).map(([name, value]) => ({ name, value: String(value) })));
 }
