@@ -117,3 +117,40 @@ test.each([2, 3])("a failover passes node %i over, which is down", async (down) 
   await clock.advance(100);
   expect(dialled()).toEqual([node(5 - down).address]);
 });
+
+test.each([
+  ["@bot hello", 1],
+  ["hello", 2],
+])("29 s after %j, amid overlapping sends, a client is at node %i", async (body, nodeId) => {
+  const { clock, client, cluster } = await placed([100, 2], 100);
+  let revision = 0;
+  for (const node of cluster.nodes) {
+    node.onRequest = (session, request) => {
+      clock.after(300, () => {
+        revision += 1;
+        for (const each of cluster.nodes) each.revision = revision;
+        session.commit(request, revision);
+      });
+    };
+  }
+  async function chat(forMs: number) {
+    for (let ms = 0; ms < forMs; ms += 200) {
+      watch(client.send(1, "plain"));
+      await clock.advance(200);
+    }
+  }
+  watch(client.send(1, body));
+  await chat(29_000);
+  expect(client.state.nodeId).toBe(nodeId);
+  await chat(100_000);
+  expect(client.state.nodeId).toBe(2);
+});
+
+test("a mention delays a move from the moment it is queued", async () => {
+  const { clock, client, node } = await placed([100, 2], 100);
+  node(1).onRequest = (session, request) =>
+    session.refuse(request, "RATE_LIMITED", { retryAfterMs: 5_000 });
+  watch(client.send(1, "@bot hello"));
+  await clock.advance(60_000);
+  expect(client.state.nodeId).toBe(1);
+});

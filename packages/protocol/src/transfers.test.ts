@@ -1,27 +1,30 @@
 import { expect, test } from "vitest";
 import { CongestionWindow, type InFlight } from "./congestion-window.ts";
-import { PieceSender } from "./transfers.ts";
+import { PieceSender, Pipeline } from "./transfers.ts";
 
 const CHUNK = 65_536;
 
 /** Sends 1,000 chunks over a line that needs `chunkMs` for each, and queues the others. */
-function overLine(roundTripMs: (count: number) => number, chunkMs: number) {
-  const window = new CongestionWindow({ step: 1, max: 32, queueMs: 0 });
+function overLine(
+  roundTripMs: (count: number) => number,
+  chunkMs: number,
+  window = new CongestionWindow({ step: CHUNK, max: 32 * CHUNK, queueMs: 0 }),
+) {
   const inFlight: { sent: InFlight; dueMs: number }[] = [];
   let nowMs = 0;
   let freeAtMs = 0;
   let queueMsMax = 0;
   for (let count = 0; count < 1_000; count += 1) {
-    while (inFlight.length < window.size) {
+    while (inFlight.length * CHUNK < window.size) {
       queueMsMax = Math.max(queueMsMax, freeAtMs - nowMs);
       freeAtMs = Math.max(freeAtMs, nowMs) + chunkMs;
-      inFlight.push({ sent: window.sent(1, nowMs), dueMs: freeAtMs + roundTripMs(count) });
+      inFlight.push({ sent: window.sent(CHUNK, nowMs), dueMs: freeAtMs + roundTripMs(count) });
     }
     const { sent, dueMs } = inFlight.shift() as (typeof inFlight)[0];
     nowMs = Math.max(nowMs, dueMs);
     window.acknowledged(sent, nowMs);
   }
-  return { perSecond: 1e6 / nowMs, queueMsMax, size: window.size };
+  return { perSecond: 1e6 / nowMs, queueMsMax, size: window.size / CHUNK };
 }
 
 test.each([
@@ -42,6 +45,18 @@ test.each([
 
 test("the window opens again after the route has become longer", () => {
   expect(overLine((count) => (count < 100 ? 5 : 400), 1).size).toBe(32);
+});
+
+test.each([5, 50, 100])("at 2 Mbit/s and %i ms, answers come before a client hedges", (ms) => {
+  const { window } = new Pipeline(CHUNK, 32 * CHUNK, () => 0);
+  const { perSecond, queueMsMax } = overLine(() => ms, 262, window);
+  expect(queueMsMax + 262 + ms).toBeLessThan(700);
+  expect(perSecond).toBeGreaterThan(3.7);
+});
+
+test("an upload through a distant follower fills its window", () => {
+  const { window } = new Pipeline(CHUNK, 32 * CHUNK, () => 0);
+  expect(overLine(() => 200, 1, window).perSecond).toBeGreaterThan(120);
 });
 
 async function upload(isLost: (count: number) => boolean) {

@@ -4,7 +4,7 @@ import { ParleyError } from "./errors.ts";
 import { LIMITS } from "./generated/limits.ts";
 
 /** Enough for a bucket to take a large piece, and too little for a node to count as slow. */
-const QUEUE_MS = 400;
+const QUEUE_MS = 200;
 /** Pieces that overtake each other in a failover are sent again, but not for ever. */
 const IDLE_ROUNDS_MAX = 5;
 

@@ -1,7 +1,8 @@
-import { ParleyError } from "@parley/protocol";
+import { type Command, ParleyError } from "@parley/protocol";
 import { VirtualClock } from "@parley/sim";
 import { expect, test } from "vitest";
 import { ChunkQueue } from "./chunk-queue.ts";
+import { Writes } from "./writes.ts";
 
 /** 200 chunks come at once. `others` entries are logged between any two. */
 async function run(commitMs: number, others: number, patienceMs = 60_000) {
@@ -34,6 +35,25 @@ test("P11: between distant nodes a bounded window is in flight", async () => {
   const { atOnce, tookMs } = await run(200, 1);
   expect(atOnce).toBe(32);
   expect(tookMs).toBeLessThan(15 * 200);
+});
+
+test.each(["upload", "uploadPiece"])("a chunk of %s passes its account's backlog", (name) => {
+  const proposed: unknown[] = [];
+  const replica = {
+    accessCache: { refusal: () => undefined },
+    pendingWrites: 0,
+    propose: ({ op }: Command) => proposed.push(op?.$case),
+  };
+  const tuning = { pendingWritesMax: 1_000 };
+  const writes = new Writes({ replica: replica as never, clock: new VirtualClock(), tuning });
+  function propose($case: string, value: object) {
+    const command = { accountId: 1, op: { $case, value } } as unknown as Command;
+    writes.propose(command, { deadlineMs: Infinity }, { resolve() {}, reject() {} });
+  }
+  for (let at = 0; at < 100; at += 1) propose("edit", { body: "" });
+  for (let at = 0; at < 32; at += 1) propose(name, { data: new Uint8Array(1) });
+  expect(writes.pending).toBeGreaterThan(0);
+  expect(proposed.filter((each) => each === name)).toHaveLength(32);
 });
 
 test("chunks wait no longer than their deadline", async () => {

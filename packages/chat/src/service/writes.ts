@@ -13,7 +13,7 @@ import { rulesOf, versionOf } from "../commands.ts";
 import type { AppliedEntry } from "../entries.ts";
 import { mentionsIn, mostCalledBy } from "../features/messages/index.ts";
 import type { NodeTuning } from "./config.ts";
-import { type DropReason, FairQueue, type Job } from "./fair-queue.ts";
+import { type DropReason, FairQueue, type Job, type Owner } from "./fair-queue.ts";
 import type { Clock } from "./ports.ts";
 import type { ProposeOptions, Proposer, Replica } from "./replica.ts";
 
@@ -81,6 +81,12 @@ function costOfMentions({ body, threadRootSeq = 0 }: Written): number {
   return 2 * body.length + (threadRootSeq > 0 ? 200 : 20) * mostCalledBy(body);
 }
 
+/** A chunk holds a place in `ChunkQueue`, which all share. So it passes its account's backlog. */
+function ownerOf({ op, accountId }: Command): Owner {
+  const isUpload = op?.$case === "upload" || op?.$case === "uploadPiece";
+  return isUpload && op.value.data.length > 0 ? `chunks of ${accountId}` : accountId;
+}
+
 interface Parts {
   readonly replica: Pick<
     Replica,
@@ -127,7 +133,7 @@ export function droppedWriteError(reason: DropReason, replica: Pick<Replica, "vi
 }
 
 class Write implements Job, Proposer {
-  readonly owner: number;
+  readonly owner: Owner;
   readonly cost: number;
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
@@ -147,7 +153,7 @@ class Write implements Job, Proposer {
     caller: ProposeOptions,
     answer: Answer,
   ) {
-    this.owner = command.accountId;
+    this.owner = ownerOf(command);
     this.#unparsed = unparsedIn(command);
     this.cost = costOf(command, parts.replica.accessCache);
     if (this.#unparsed) this.cost += costOfMentions(this.#unparsed);

@@ -25,6 +25,7 @@ interface Needs {
   readonly connection: Pick<Connection, "state" | "link" | "standby" | "hedging" | "pace">;
   readonly cluster: Pick<ClusterTracker, "seenRevision">;
   readonly calls: { readonly isIdle: boolean };
+  readonly outbox: { readonly mayAwaitBot: boolean };
 }
 
 interface Trial {
@@ -127,7 +128,7 @@ export class Nearest {
 
   /** Takes another sample, moves, or rules the node out. False: the trial goes on. */
   #decide(trial: Trial): boolean {
-    const { connection, calls } = this.#needs;
+    const { connection, calls, outbox } = this.#needs;
     const { own, other, nodeId, revision } = trial;
     if (other.welcome === undefined) return false;
     if (other.pongs < SAMPLES) {
@@ -139,9 +140,10 @@ export class Nearest {
       this.#trials.set(nodeId, TRIALS_MAX);
       return true;
     }
-    if (connection.state !== "online" || !calls.isIdle) return false;
+    const mayMove = (): boolean => calls.isIdle && !outbox.mayAwaitBot;
+    if (connection.state !== "online" || !mayMove()) return false;
     const isFit = (welcome: Welcome): boolean =>
-      welcome.cluster?.hasQuorum === true && welcome.revision >= revision && calls.isIdle;
+      welcome.cluster?.hasQuorum === true && welcome.revision >= revision && mayMove();
     connection.hedging.seek("nearer", isFit);
     return true;
   }

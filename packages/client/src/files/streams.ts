@@ -81,7 +81,7 @@ function patienceOf({ signal, deadlineMs = 0 }: StreamOptions): CallOptions {
 async function sendPieces(
   client: Caller,
   source: FileSource,
-  { fileId, received, pieceBytesMax, piecesAtOnce }: BeginUploadResponse,
+  { fileId, received, pieceBytesMax, piecesAtOnce, piecesAtOnceMax }: BeginUploadResponse,
   options: StreamOptions,
 ): Promise<void> {
   const { signal, onProgress, nowMs = platformClock.monotonicMs } = options;
@@ -91,7 +91,7 @@ async function sendPieces(
   let sha256: Uint8Array | undefined;
   const sender = new PieceSender({
     received,
-    windowBytesMax: pieceBytesMax * piecesAtOnce,
+    windowBytesMax: pieceBytesMax * (piecesAtOnceMax ?? piecesAtOnce),
     nowMs,
     send({ offset, data }) {
       const ending = offset + data.length === size && { sha256, ...shown };

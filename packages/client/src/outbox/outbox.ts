@@ -1,10 +1,12 @@
 // Messages from writing to commit. Each is stored first, then sent by this client or by another one
 // that shares the store (P1, P2).
 import { ParleyError, type SomeFields, withDefaults } from "@parley/protocol";
+import { hasMentionSign } from "@parley/protocol/mention-sign";
 import type { ClusterTracker } from "../connection/cluster-tracker.ts";
 import type { SignIn } from "../connection/sign-in.ts";
 import type { Clock, OutboxItem, OutboxStore, Random } from "../ports.ts";
 import { Uuid7Source } from "../requests/uuid7.ts";
+import { TIMING } from "../timing.ts";
 import { Deferred, Listeners, withResolvers } from "../waiting.ts";
 import { type CancellationNeeds, Cancellations } from "./cancellations.ts";
 import { Entries } from "./entries.ts";
@@ -60,6 +62,7 @@ export class Outbox {
   readonly #opening = withResolvers<void>();
   #isOpen = false;
   #bytes = 0;
+  #mentionedAtMs = Number.NEGATIVE_INFINITY;
   readonly #failed = new Set<Entry>();
 
   constructor(needs: Needs & SendWindowNeeds & SharingNeeds & CancellationNeeds, options: Options) {
@@ -74,6 +77,14 @@ export class Outbox {
 
   get pending(): number {
     return this.entries.size - this.#failed.size;
+  }
+
+  /** Whether a pending or recent message may have called a bot, whose answer a move could lose. */
+  get mayAwaitBot(): boolean {
+    if (this.#needs.clock.monotonicMs() - this.#mentionedAtMs <= TIMING.appAnswerMs) return true;
+    return [...this.entries.values()].some(
+      (entry) => entry.state !== "failed" && this.isMine(entry) && hasMentionSign(entry.item.body),
+    );
   }
 
   get maySend(): boolean {
@@ -261,6 +272,8 @@ export class Outbox {
   }
 
   report(change: OutboxChange, entry: Entry | undefined): void {
+    if (change.kind === "committed" && hasMentionSign(change.item.body))
+      this.#mentionedAtMs = this.#needs.clock.monotonicMs();
     if (change.kind === "committed") entry?.settle(change.result);
     else if (change.kind === "failed") entry?.settle(change.error);
     else if (change.kind === "removed") entry?.settle(cancelled());

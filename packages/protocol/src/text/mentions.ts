@@ -1,6 +1,7 @@
 // Whom a text names. Servers ask this to count mentions, and the page to highlight them.
 import { proseOf } from "./blocks.ts";
 import { UNSPACED } from "./inline.ts";
+import { hasMentionSign } from "./mention-sign.ts";
 import { foldName } from "./names.ts";
 
 /** `@room` always calls everybody. The others do unless an account has that name. */
@@ -32,11 +33,6 @@ const AROUND_MAX = 80;
 export interface Naming {
   readonly at: number;
   readonly word: string;
-}
-
-/** Without a sign, a text needs no parsing. */
-export function hasMentionSign(text: string): boolean {
-  return text.includes("@") || text.includes("＠");
 }
 
 /** `prose` is one piece of `proseOf`. */

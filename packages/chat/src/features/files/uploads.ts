@@ -34,12 +34,16 @@ import {
 } from "./file-store.ts";
 import { texts } from "./texts.ts";
 
-/** 2 MiB for each commit's time. That leaves half of an account's share for its messages. */
+/** 2 MiB for each commit's time. They fit into one share of `Writes`, so none waits there. */
 export const CHUNKS_AT_ONCE = 32;
 
 /** Pipelining hides the round trip. */
 const PACE = {
-  cluster: { pieceBytesMax: LIMITS.fileChunkBytesMax, piecesAtOnce: CHUNKS_AT_ONCE },
+  cluster: {
+    pieceBytesMax: LIMITS.fileChunkBytesMax,
+    piecesAtOnce: 4,
+    piecesAtOnceMax: CHUNKS_AT_ONCE,
+  },
   bucket: { pieceBytesMax: LIMITS.filePieceBytesMax, piecesAtOnce: 8 },
 } as const;
 
