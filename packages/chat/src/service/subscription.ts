@@ -6,7 +6,7 @@ import { EventFields, LIMITS, ParleyError } from "@parley/protocol";
 import { type ChatAnswer, expectAnswer } from "../queries.ts";
 import type { FanOut, LiveSubscriber } from "./fan-out.ts";
 import { SharedEvent } from "./frame-writer.ts";
-import type { Progress } from "./freshness.ts";
+import { behindWaitMs, type Progress } from "./freshness.ts";
 import type { Clock, Timer } from "./ports.ts";
 import type { Reads } from "./reads.ts";
 
@@ -161,7 +161,7 @@ export class Subscription implements LiveSubscriber {
     const { replica, fanOut, clock } = this.#parts;
     if (fanOut.applied >= this.#position) return true;
     const options = {
-      deadlineMs: clock.monotonicMs() + LIMITS.behindWaitMsMax,
+      deadlineMs: clock.monotonicMs() + behindWaitMs(replica),
       signal: this.#abort.signal,
     };
     try {
