@@ -54,8 +54,12 @@ export class CongestionWindow {
    * Each answer moves the window towards what would have met the target time, but only by its own
    * share. So one late answer does little, a round trip at most doubles it, and idling never does.
    */
-  acknowledged({ amount, ahead, sentAtMs }: InFlight, nowMs: number): void {
-    const { step, max, queueMs } = this.#bounds;
+  acknowledged(
+    { amount, ahead, sentAtMs }: InFlight,
+    nowMs: number,
+    queueMs = this.#bounds.queueMs,
+  ): void {
+    const { step, max } = this.#bounds;
     const tookMs = Math.max(1, nowMs - sentAtMs);
     this.#inFlight -= amount;
     // While TCP is in its slow start, each answer is much quicker than the one before.

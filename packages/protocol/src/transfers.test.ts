@@ -59,6 +59,18 @@ test("an upload through a distant follower fills its window", () => {
   expect(overLine(() => 200, 1, window).perSecond).toBeGreaterThan(120);
 });
 
+test("a bucket that takes 420 ms for a MiB gets more than one piece at once", async () => {
+  let nowMs = 0;
+  const pipeline = new Pipeline<void>(CHUNK, 128 * CHUNK, () => nowMs);
+  for (let count = 0; count < 20; count += 1) {
+    const bytes = Math.min(pipeline.window.size, 16 * CHUNK);
+    pipeline.push(bytes, Promise.resolve());
+    nowMs += 100 + (20 * bytes) / CHUNK;
+    await pipeline.shift();
+  }
+  expect(pipeline.window.size).toBeGreaterThan(16 * CHUNK);
+});
+
 async function upload(isLost: (count: number) => boolean) {
   const seen = { received: 0, sent: 0, aheadMax: 0 };
   const sender = new PieceSender({

@@ -3,8 +3,11 @@ import { CongestionWindow } from "./congestion-window.ts";
 import { ParleyError } from "./errors.ts";
 import { LIMITS } from "./generated/limits.ts";
 
-/** Enough for a bucket to take a large piece, and too little for a node to count as slow. */
+/** Too little for a node to count as slow. */
 const QUEUE_MS = 200;
+/** A bucket needs time to take a large piece. On a thin line, pieces never grow that large. */
+const LARGE_PIECE_QUEUE_MS = 400;
+const LARGE_PIECE_BYTES = 4 * LIMITS.fileChunkBytesMax;
 /** Pieces that overtake each other in a failover are sent again, but not for ever. */
 const IDLE_ROUNDS_MAX = 5;
 
@@ -29,8 +32,9 @@ export class Pipeline<T> {
 
   push(bytes: number, answer: Promise<T>): void {
     const sent = this.window.sent(bytes, this.#nowMs());
+    const queueMs = bytes >= LARGE_PIECE_BYTES ? LARGE_PIECE_QUEUE_MS : QUEUE_MS;
     answer.then(
-      () => this.window.acknowledged(sent, this.#nowMs()),
+      () => this.window.acknowledged(sent, this.#nowMs(), queueMs),
       () => this.window.lost(sent),
     );
     this.#requests.push({ bytes, answer });
