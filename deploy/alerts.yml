@@ -101,7 +101,7 @@ groups:
           summary: "{{ $labels.job }} keeps electing new leaders."
           description: >-
             Look for a busy processor, a slow disk or packet loss.
-            If you can't fix that, raise `timing.election_ms` on all nodes.
+            If you can't fix that, set `timing.election_ms` on all nodes, well above 1 s plus six round trips.
 
       - alert: ParleyMemberLagging
         expr: >-

@@ -72,7 +72,7 @@ export async function bundleCommand(folder, { sourcemap, plugins = [] }) {
     chunkFileNames: "[name].js",
     // Each thread keeps the text of its chunks, and one wide character doubles the size of a text.
     charset: "ascii",
-    comments: false,
+    comments: { legal: true, annotation: false, jsdoc: false },
     sourcemap,
     sourcemapExcludeSources: true,
   });

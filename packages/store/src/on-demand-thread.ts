@@ -6,10 +6,11 @@ export const IDLE_MS = 30_000;
 export class OnDemandThread<Api extends Methods> {
   /** Undefined while it does not run. */
   running: Thread<Api> | undefined;
+  /** Resolves when the thread that was last idle has ended. */
+  ended: Promise<void> | undefined;
   private readonly start: () => Thread<Api>;
   private readonly holdsState: () => boolean;
   private timer: NodeJS.Timeout | undefined;
-  private ended: Promise<void> | undefined;
 
   /** While it `holdsState`, the thread stays although it is idle. */
   constructor(start: () => Thread<Api>, holdsState: () => boolean = () => false) {

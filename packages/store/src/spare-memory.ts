@@ -33,7 +33,8 @@ export function releaseSpareMemory({ afterBurst, whileQuiet }: SpareMemoryHooks 
     if (hasBurstEnded(usedMs, peakMs)) {
       peakMs = 0;
       afterBurst?.();
-      await collectGarbage();
+      // Where the inspector is refused, V8 collects in its own time.
+      await collectGarbage().catch(() => {});
     }
     if (usedMs <= QUIET_MS_MAX) whileQuiet?.();
     beforeMs = threadCpuMs();
@@ -47,7 +48,8 @@ function threadCpuMs(): number {
 
 /** Also shrinks the young generation. The session is within the thread, and opens no port. */
 async function collectGarbage(): Promise<void> {
-  if (!process.features.inspector || process.memoryUsage().heapUsed > HEAP_BYTES_MAX) return;
+  const { getHeapStatistics } = process.getBuiltinModule("node:v8");
+  if (!process.features.inspector || getHeapStatistics().used_heap_size > HEAP_BYTES_MAX) return;
   const session = new (process.getBuiltinModule("node:inspector/promises").Session)();
   session.connect();
   await session.post("HeapProfiler.collectGarbage");

@@ -89,7 +89,8 @@ test.for(["listRooms", "search"] as const)(
   async (operation) => {
     const { chat } = await openOn(scratch());
     await applyAll(chat);
-    vi.useFakeTimers({ toFake: ["performance", "setTimeout", "clearTimeout"] });
+    await chat.checkpoint();
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
     closing.push(() => void vi.useRealTimers());
     const request = new Uint8Array();
     const read = () => chat.read({ kind: "operation", operation, request, ...ALICE });
@@ -97,11 +98,11 @@ test.for(["listRooms", "search"] as const)(
     using called = vi.spyOn(Thread.prototype, "call");
     using closed = vi.spyOn(Thread.prototype, "close");
     const countThreadsUsed = async (busyMs = 0) => {
-      const ahead = read();
-      // That read has now reached its thread, which can't answer within this turn of the loop.
+      const ahead = [read(), read()];
+      // Those reads have now reached their thread, which can't answer within this turn of the loop.
       await Promise.resolve();
       vi.advanceTimersByTime(busyMs);
-      await Promise.all([ahead, read(), read()]);
+      await Promise.all([...ahead, read()]);
       return new Set(asked.mock.contexts).size;
     };
     await read();

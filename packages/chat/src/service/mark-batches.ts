@@ -37,7 +37,7 @@ export class MarkBatches {
     const { isOverloaded, takeoverMs = 0 } = this.#load;
     const heldMs =
       isOverloaded && takeoverMs > 2 * OVERLOADED_HELD_MS_MAX
-        ? OVERLOADED_HELD_MS_MAX
+        ? OVERLOADED_HELD_MS_MAX - SLICES_MAX * SLICE_EVERY_MS
         : HELD_MS_MAX;
     this.#timer = this.#clock.after(heldMs - (this.#clock.wallMs() % heldMs), () => {
       this.#timer = undefined;

@@ -243,7 +243,8 @@ test.each([
     await say(roomId);
     for (let count = 0; count < crowd; count += 1) world.connect().hello();
     await forget(bob);
-    await world.clock.advance(2_000 - (world.clock.wallMs() % 2_000));
+    // The usual batch and that of an overloaded node both begin now.
+    await world.clock.advance(7_000 - (world.clock.wallMs() % 7_000));
     const marks = () => world.log.proposed.filter(({ op }) => op?.$case === "markRead").length;
     const count = (kind: "typists" | "readReceipts") =>
       bob.frames.flatMap((one): unknown[] => one[kind]).length;
@@ -264,9 +265,9 @@ test.each([
     };
     await lagFor(100);
     ann.frame({ typing: { roomId }, requests: [ann.request("markRead", { roomId, seq: 1 })] });
-    await lagFor(1_500);
+    await lagFor(1_200);
     expect(seen()).toEqual(meanwhile);
-    await lagFor(2_000);
+    await lagFor(2_300);
     expect(seen()).toEqual({ ...meanwhile, marks: 1 });
     await say(roomId);
     await world.clock.advance(PAUSE_MS_MAX);

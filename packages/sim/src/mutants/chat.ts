@@ -363,8 +363,8 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/chat/src/service/fan-out.ts",
-        search: "this.#roomAccounts.of(roomId)",
-        replacement: "roomId === 0 ? [] : this.#byAccount.keys()",
+        search: "accountId of this.#roomAccounts.of(roomId)",
+        replacement: "accountId of roomId === 0 ? [] : this.#byAccount.keys()",
       },
     ],
     caughtBy: ["typing is for members"],

@@ -5,8 +5,8 @@ import { type Health, Thread } from "../thread.ts";
 import type { ReadApi } from "./read-worker.ts";
 
 const WORKER = new URL("./read-worker.ts", import.meta.url);
-/** A read that finds the first thread busy for this long without a break starts another. */
-export const BUSY_MS_MAX = 100;
+/** If the first thread is still busy so long after a read began to wait, another starts. */
+export const BUSY_MS_MAX = 50;
 
 export class Readers {
   /** Loads its code while the file is opened. */
@@ -20,8 +20,9 @@ export class Readers {
   private readonly health: Health;
   private path: string;
   private isFirstMovingWal = false;
-  /** When the first thread last had nothing to do, and whether it was given a search since. */
-  private busySinceMs = 0;
+  private isClosed = false;
+  private waitTimer: NodeJS.Timeout | undefined;
+  /** Whether the first thread was given a search since it last had nothing to do. */
   private hasSearched = false;
 
   constructor(module: string | undefined, path: string, health: Health) {
@@ -35,6 +36,8 @@ export class Readers {
     this.path = path;
     const threads = [this.first, this.second.running, this.search.running, this.hash.running];
     await Promise.all(threads.map((thread) => thread?.call("open", path)));
+    // One that is just ending still has the former file open.
+    await Promise.all([this.second.ended, this.search.ended, this.hash.ended]);
   }
 
   /** Only hashing waits for a thread's start, which takes far longer than any other read. */
@@ -42,9 +45,7 @@ export class Readers {
     if (query.kind === "recompute-hash") return this.hash.use();
     const isSearch = query.kind === "operation" && query.operation === "search";
     if (isSearch && this.search.running?.hasAnswered) return this.search.use();
-    if (this.first.callsPending > 0 && performance.now() - this.busySinceMs >= BUSY_MS_MAX) {
-      (this.hasSearched && !this.search.running?.hasAnswered ? this.search : this.second).use();
-    }
+    if (this.first.callsPending > 0) this.watchWait();
     return !isSearch && this.isSecondFreer() ? this.second.use() : this.useFirst(isSearch);
   }
 
@@ -59,7 +60,16 @@ export class Readers {
   }
 
   async close(): Promise<void> {
+    this.isClosed = true;
     await Promise.all([this.first.close(), this.second.end("close"), this.search.end("close")]);
+  }
+
+  private watchWait(): void {
+    this.waitTimer ??= setTimeout(() => {
+      this.waitTimer = undefined;
+      if (this.first.callsPending === 0 || this.isClosed) return;
+      (this.hasSearched && !this.search.running?.hasAnswered ? this.search : this.second).use();
+    }, BUSY_MS_MAX).unref();
   }
 
   private isSecondFreer(): boolean {
@@ -70,7 +80,8 @@ export class Readers {
 
   private useFirst(isSearch: boolean): Thread<ReadApi> {
     if (this.first.callsPending === 0) {
-      this.busySinceMs = performance.now();
+      clearTimeout(this.waitTimer);
+      this.waitTimer = undefined;
       this.hasSearched = false;
     }
     this.hasSearched ||= isSearch;

@@ -38,7 +38,7 @@ export function notifyOf(chat: Chat): () => void {
       });
     const message = occasion.kind === "message" ? occasion.message : undefined;
     // Other devices may announce it, even if this one is silenced.
-    if (message?.threadRootSeq === 0 && whyWith("mentions") !== undefined)
+    if (message?.threadRootSeq === 0 && (whyWith("mentions") || whyWith(notifyChoice())))
       chat.reads.expedite(roomId, message.seq);
     const why = quietUntil.getSnapshot() === 0 ? whyWith(notifyChoice()) : undefined;
     if (room === undefined || why === undefined) return;
