@@ -69,7 +69,7 @@ async function history(id: number, token: string, roomId: number, minRevision: n
 
 test("P7: what a process was held up for is nobody's silence: the leader goes on, and nobody else stands for election", async () => {
   const electionTicks = 20;
-  cluster = new LocalCluster(3, { electionTicks });
+  cluster = new LocalCluster(3, { electionTicks, isElectionTimeoutFixed: true });
   await Promise.all(cluster.configured.map((node) => cluster.start(node.id)));
   const leader = await cluster.leader();
   const termOf = (id: number) => cluster.nodes.get(id)?.replica?.view().term;

@@ -166,9 +166,12 @@ test("a snapshot from a program without an index is taken, and gets one", async 
   await chat.snapshots.receive(head);
   await chat.snapshots.write(0, { bytes: older, crc32: crc32(older) });
   await chat.snapshots.finish(head);
-  // The thread of the searches is there already.
+  // Hashing starts a further read thread, which must follow to the new file.
+  await chat.read({ kind: "recompute-hash" });
   await expect(search(chat, "nothing")).rejects.toThrow("UNAUTHENTICATED");
   await chat.install(head, undefined);
   expect((await search(chat, '"revision 77"')).hits).toHaveLength(1);
+  const rehash = { kind: "recompute-hash" } as const;
+  expect(await chat.read(rehash)).toEqual(await from.chat.read(rehash));
   expect(await chat.stateHash(0)).toEqual(await from.chat.stateHash(0));
 });

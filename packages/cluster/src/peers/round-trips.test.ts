@@ -75,3 +75,7 @@ test("a longer timeout revives no contact that has expired", () => {
 test("a slow DNS lookup is no distance", () => {
   expect(measuring(80).pass(2_000, 1)).toBe(1);
 });
+
+test("a process that is busy from its start assumes no more than it has seen", () => {
+  expect(measuring().pass(2_000, 1, 80)).toBe(80);
+});

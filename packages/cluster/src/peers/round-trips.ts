@@ -21,6 +21,8 @@ const UNSURE_PAUSE_MS = 200;
 
 interface Peer {
   samplesMs: readonly number[];
+  /** The least of all samples, also of those that a busy process saw late. */
+  upperBoundMs?: number;
   dueMs: number;
   knock?: Attempt;
 }
@@ -43,8 +45,8 @@ export class RoundTrips {
 
   /** For timers: the round trip to one peer. */
   toPeerMs(raftId: number): number {
-    const samplesMs = this.#peers.get(raftId)?.samplesMs ?? [];
-    return samplesMs.length === 0 ? UNMEASURED_MS : Math.min(...samplesMs, FOLLOWED_MS_MAX);
+    const { samplesMs = [], upperBoundMs = UNMEASURED_MS } = this.#peers.get(raftId) ?? {};
+    return samplesMs.length === 0 ? upperBoundMs : Math.min(...samplesMs, FOLLOWED_MS_MAX);
   }
 
   /** What has been measured, by node id. A peer that is down keeps its last estimate. */
@@ -102,6 +104,7 @@ export class RoundTrips {
       peer.knock?.close();
       const sampleMs = clock.monotonicMs() - startMs;
       const wasBusy = sampleMs > NEARBY_MS && timerMs > sampleMs / 2;
+      peer.upperBoundMs = Math.min(peer.upperBoundMs ?? UNMEASURED_MS, sampleMs);
       if (!wasBusy) peer.samplesMs = [...peer.samplesMs, sampleMs].slice(-SAMPLES);
       const isSurprise = !wasBusy && sampleMs > 1.5 * Math.min(...peer.samplesMs) + NEARBY_MS;
       if (isSurprise || peer.samplesMs.length < SAMPLES) peer.dueMs = startMs + UNSURE_PAUSE_MS;
