@@ -34,12 +34,9 @@ export async function regions(options: Options): Promise<Report> {
       if (markdown !== undefined) sections[name] = markdown;
     }
   };
-  // These clusters mostly wait. Short gaps get little company, and the upload none.
-  await Promise.all([
-    run("loss"),
-    run("cut2", "kill2").then(() => Promise.all([run("kill100", "kill250"), run("far")])),
-  ]);
-  await run("upload");
+  // The longest scenario mostly waits, so it has company. More clusters would fill two cores.
+  await Promise.all([run("loss"), run("kill250", "far", "cut2")]);
+  await run("kill2", "kill100", "upload");
   return { sections };
 }
 
