@@ -67,6 +67,17 @@ test("P5: it returns once its node is heard and has caught up, and is never offl
   expect([...phases]).toEqual(["online"]);
 });
 
+test("the sixth return is as quick as the second", async () => {
+  const { clock, client, node } = await placed([2, 100], 100);
+  for (let round = 0; round < 6; round += 1) {
+    node(1).session.end();
+    await clock.advance(1_000);
+    expect(client.state.nodeId).toBe(2);
+    await clock.advance(50_000);
+    expect(client.state.nodeId).toBe(1);
+  }
+});
+
 test("it does not move while an app may still answer a command", async () => {
   const { clock, client, node } = await placed([100, 2, 100], 100);
   node(1).onRequest = (session, request) => session.refuse(request, "APP_UNAVAILABLE");

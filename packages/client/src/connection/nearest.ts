@@ -59,6 +59,8 @@ export class Nearest {
   /** By node id, since the client's link or the leader last changed. */
   readonly #trials = new Map<number, number>();
   #link: Link | undefined;
+  /** Where the client is about to move. After that move, the pauses are short again. */
+  #nearer: Link | undefined;
   #leaderId: number | undefined;
   #pauseMs: number = TIMING.nearerPauseMsMin;
   #triedAtMs = 0;
@@ -73,6 +75,11 @@ export class Nearest {
     const { connection, random, clock } = this.#needs;
     const { link, pace } = connection;
     const leaderId = link?.welcome?.cluster?.leaderId;
+    if (link !== undefined && link === this.#nearer) {
+      this.#nearer = undefined;
+      this.#pauseMs = 2 * TIMING.nearerPauseMsMin;
+      this.#alarm.cancel();
+    }
     if (link !== this.#link || leaderId !== this.#leaderId) this.#trials.clear();
     this.#link = link;
     this.#leaderId = leaderId;
@@ -144,6 +151,7 @@ export class Nearest {
     if (connection.state !== "online" || !mayMove()) return false;
     const isFit = (welcome: Welcome): boolean =>
       welcome.cluster?.hasQuorum === true && welcome.revision >= revision && mayMove();
+    this.#nearer = other;
     connection.hedging.seek("nearer", isFit);
     return true;
   }

@@ -62,7 +62,8 @@ function newCore({ members, cache, applied, tuning, ports, logger }: Needs): Raw
     random: (bound) => ports.random.int(bound),
     asyncStorageWrites: true,
     // One frame of a peer link.
-    maxSizePerMsg: 256 * 1024,
+    // The smallest window holds two, or a thin line would idle while each answer travels.
+    maxSizePerMsg: APPEND_WINDOW.step / 2,
     maxCommittedSizePerReady: 1024 * 1024,
     maxUncommittedEntriesSize: 32 * 1024 * 1024,
     maxInflightMsgs: 256,
