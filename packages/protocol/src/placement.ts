@@ -7,7 +7,7 @@ const GAIN_SHARE_MIN = 0.2;
 
 /**
  * The clearly better leaders, the best first. Each is better now, and also once the members that
- * are down have returned. So no outage moves the leader there and back.
+ * are down or behind have returned. So no outage moves the leader there and back.
  */
 export function cheaperLeaders<Member extends MeasuredMember>(
   members: readonly Member[],
@@ -17,6 +17,7 @@ export function cheaperLeaders<Member extends MeasuredMember>(
   if (leader === undefined) return [];
   const restored = members.map((member) => ({
     ...member,
+    behind: false,
     healthy: member.healthy || member.roundTrips.length > 0,
   }));
   const clearGainMs = (cluster: readonly MeasuredMember[], successor: MeasuredMember): number => {

@@ -23,6 +23,7 @@ test("a write goes to the leader, and from there to the nearest healthy majority
   const all = [near, busy, far];
   expect(all.map((via) => writeCostMs(all, near, via))).toEqual([4, 8, 204]);
   expect(all.map((via) => writeCostMs(all, far, via))).toEqual([400, 400, 200]);
+  expect(writeCostMs([near, { ...busy, behind: true }, far], near, near)).toBe(200);
   const down = { ...busy, healthy: false };
   expect(writeCostMs([near, down, far], near, near)).toBe(200);
   expect(writeCostMs([near, down], near, near)).toBeUndefined();

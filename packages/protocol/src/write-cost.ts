@@ -1,7 +1,7 @@
 // What the network adds to a write. The leader chooses its place by this, and operators see it.
 import { type Member, MemberRole } from "./generated/parley/v1/cluster_messages.ts";
 
-export type MeasuredMember = Pick<Member, "id" | "role" | "roundTrips" | "healthy">;
+export type MeasuredMember = Pick<Member, "id" | "role" | "roundTrips" | "healthy" | "behind">;
 
 /** The lower of what the two have measured, since errors only add. Undefined if neither has. */
 export function roundTripMs(one: MeasuredMember, other: MeasuredMember): number | undefined {
@@ -15,7 +15,7 @@ export function roundTripMs(one: MeasuredMember, other: MeasuredMember): number 
 
 /**
  * A write through `via` takes a round trip to the leader, and one from there to the nearest healthy
- * majority. Disks are not counted. Undefined without such a majority, or without measurements.
+ * majority that keeps up. Disks are not counted. Undefined without one, or without measurements.
  */
 export function writeCostMs(
   members: readonly MeasuredMember[],
@@ -26,7 +26,7 @@ export function writeCostMs(
     ({ role }) => role === MemberRole.MEMBER_ROLE_VOTER || role === MemberRole.MEMBER_ROLE_WITNESS,
   );
   const nearestFirst = voters
-    .filter(({ healthy }) => healthy)
+    .filter(({ healthy, behind }) => healthy && !behind)
     .flatMap((voter) => roundTripMs(leader, voter) ?? [])
     .sort((a, b) => a - b);
   const commitMs = nearestFirst[Math.floor(voters.length / 2)];

@@ -46,6 +46,7 @@ test.each<[Partial<Member>[], string]>([
   [[{}, { healthy: false }], "n3 is down"],
   [[{ brokenLinkIds: [3] }, { brokenLinkIds: [2] }], "n2 has no link with n3"],
   [[{}, { ready: false }], "n3 is not ready yet"],
+  [[{}, { lag: 412, behind: true }], "n3 is still catching up"],
   [[{}, { lag: 5_000 }], "n3 is still catching up"],
   [[{}, { problems: ["its log is damaged"] }], "n3 has a problem"],
   [[{}, { role: LEARNER }], "n3 has no vote yet"],

@@ -32,7 +32,8 @@ function unfitness(member: Member, leader: Member, status: StatusResponse): stri
   if (isUnready(member) || term === 0) return `n${id} is not ready yet`;
   if (isAboutToRestart(member, leader)) return `n${id} is about to restart`;
   const needsSnapshot = matchIndex < (leader.storage?.compactedIndex ?? 0);
-  return lag > LAG_MAX || needsSnapshot ? `n${id} is still catching up` : undefined;
+  const isCatchingUp = member.behind || lag > LAG_MAX || needsSnapshot;
+  return isCatchingUp ? `n${id} is still catching up` : undefined;
 }
 
 /** Undefined if it can stop. */

@@ -60,7 +60,7 @@ function health(member: Member, status: StatusResponse): string {
     case "problem":
       return pc.red("see above");
     case "not_ready":
-      return pc.yellow("not ready");
+      return pc.yellow(member.ready ? "catching up" : "not ready");
     case "disk_low":
       return storage?.diskLow ? pc.red("disk too full to lead") : pc.yellow("disk nearly full");
     case "down":

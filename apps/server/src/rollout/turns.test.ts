@@ -151,3 +151,19 @@ test("a server that does not come back stops the rollout, even where it could be
     expect(order).toHaveLength(2);
     expect(reasons).toContain(`n${order[1]} has not come back from its restart with Parley 9`);
   }));
+
+test.for([false, true])("a restart waits for a voter that is behind: %s", (behind) => {
+  const members = [1, 2, 3].map((id) =>
+    messageOf(Member, {
+      id,
+      role: ROLES.v,
+      healthy: true,
+      ready: true,
+      behind: behind && id === 1,
+    }),
+  );
+  const status = { members, nodeId: 3, leaderId: 2, hasQuorum: true, joint: false };
+  expect(new RestartTurns(() => 1).step(status, true, 0)).toEqual(
+    behind ? { reason: "another voter has to catch up first", needsOperator: false } : "go",
+  );
+});

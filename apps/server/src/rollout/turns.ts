@@ -154,4 +154,5 @@ export function namesOf(members: readonly Member[]): string {
 
 export const votes = ({ role }: Member) => role !== MemberRole.MEMBER_ROLE_LEARNER;
 export const hasData = ({ targetRole }: Member) => targetRole !== MemberRole.MEMBER_ROLE_WITNESS;
-const isFit = ({ healthy, ready, lag }: Member) => healthy && ready && lag <= LAG_MAX;
+const isFit = ({ healthy, ready, behind, lag }: Member) =>
+  healthy && ready && !behind && lag <= LAG_MAX;

@@ -47,7 +47,7 @@ export class Leadership {
   }
 
   /** Begins a transfer unless one is under way. False: not the leader, or nobody to take over. */
-  handOver(why: string, to = this.#transferee()): boolean {
+  handOver(why: string, to = this.transferee()): boolean {
     const { raft, driver, members, logger, isLeader } = this.#node;
     if (!isLeader) return false;
     if (raft.status().leadTransferee !== 0) return true;
@@ -58,7 +58,7 @@ export class Leadership {
   }
 
   /** The live voter with the longest log; a witness only as a last resort. */
-  #transferee(): number | undefined {
+  transferee(): number | undefined {
     const voters = this.liveVoters().sort((a, b) => b.match - a.match);
     return (voters.find(({ isWitness }) => !isWitness) ?? voters[0])?.id;
   }

@@ -40,12 +40,18 @@ function leader(roundTripMs = 0, entriesPerMs = 0, lag = 0) {
   };
   const clocksOff = new Set<number>();
   const clocks = { ...clock, differs: (raftId: number) => clocksOff.has(raftId) };
+  const behind = new Set<number>();
+  const replicationLag = {
+    isBehind: (raftId: number) => behind.has(raftId),
+    allowsTransfer: (raftId: number) => !behind.has(raftId),
+  };
   const preferred = new PreferredLeader(
-    fakeNode({ members, raft, liveness, leadership, roundTrips, time: clocks }),
+    fakeNode({ members, raft, liveness, leadership, roundTrips, replicationLag, time: clocks }),
   );
   return {
     handedOver,
     clocksOff,
+    behind,
     /** What the preferred server says of whom it hears. */
     hears,
     /** The preferred server has no priority, but stands beside the third. */
@@ -92,6 +98,15 @@ test("P7: a preferred server that does not hear all whom the leader hears stays 
   hears();
   lead(2, 20_000);
   expect(handedOver).toHaveLength(2);
+});
+
+test("a preferred server that lacks a few large entries leads only once it has them", () => {
+  const { handedOver, behind, lead } = leader(0, 0, 20);
+  behind.add(PREFERRED);
+  lead(1, 10_000);
+  behind.clear();
+  lead(1, 3_100);
+  expect(handedOver).toEqual([13_000]);
 });
 
 test("a leader whose clock is off hands over to whoever has a right one, preferred or not, and leads on where nobody has", () => {

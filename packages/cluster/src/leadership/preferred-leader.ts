@@ -11,6 +11,7 @@ import { NEARBY_MS, type RoundTrips } from "../peers/round-trips.ts";
 import type { ClusterClock } from "../time/cluster-clock.ts";
 import { Interval, Streaks } from "../time/timers.ts";
 import type { Leadership } from "./leadership.ts";
+import type { ReplicationLag } from "./replication-lag.ts";
 
 const STEADY_MS = 3_000;
 /** For so long a server must have been the cheaper leader, without a break. */
@@ -30,6 +31,7 @@ interface Needs {
   readonly members: Pick<Members, "membership" | "isWitness" | "servers" | "nodeIdOf">;
   readonly liveness: Pick<PeerLiveness, "isLive" | "reportOf">;
   readonly leadership: Pick<Leadership, "handOver">;
+  readonly replicationLag: Pick<ReplicationLag, "allowsTransfer" | "isBehind">;
   readonly roundTrips: Pick<RoundTrips, "farthestMs" | "report">;
 }
 
@@ -82,13 +84,14 @@ export class PreferredLeader {
 
   /** Those that could take over now. */
   #ableVoters(): readonly number[] {
-    const { raft, members, liveness, time } = this.#node;
+    const { raft, members, liveness, time, replicationLag } = this.#node;
     const { progress, commit, lastIndex } = raft.status();
     const earlier = this.#earlierPosition({ atMs: time.monotonicMs(), commit, lastIndex });
     // While writes wait for a majority, a transfer would only make them wait longer.
     if (!raft.hasCommittedInTerm || earlier.lastIndex - commit > CLOSE_ENTRIES) return [];
     return [...progress]
       .filter(([, { match }]) => earlier.commit - match <= CLOSE_ENTRIES)
+      .filter(([id, { match }]) => replicationLag.allowsTransfer(id, match))
       .map(([id]) => id)
       .filter((id) => id !== raft.id && isVoter(members.membership, id) && !members.isWitness(id))
       .filter((id) => liveness.isLive(id) && !time.differs(id) && this.#hearsAll(id));
@@ -106,8 +109,9 @@ export class PreferredLeader {
 
   /** The sound members of this priority that would make writes clearly cheaper, the best first. */
   #cheaperMembers(priority: number): readonly number[] {
-    const { raft, members, liveness, roundTrips } = this.#node;
+    const { raft, members, liveness, roundTrips, replicationLag } = this.#node;
     if (roundTrips.farthestMs <= NEARBY_MS) return [];
+    const { progress } = raft.status();
     const all = members.servers().map((server) => {
       const isSelf = server.raftId === raft.id;
       const report = liveness.reportOf(server.raftId);
@@ -116,6 +120,7 @@ export class PreferredLeader {
         raftId: server.raftId,
         role: roleOf(members.membership, server),
         healthy: isSelf || liveness.isLive(server.raftId),
+        behind: replicationLag.isBehind(server.raftId, progress.get(server.raftId)?.match ?? 0),
         roundTrips: isSelf ? roundTrips.report() : (report?.roundTrips ?? []),
         report,
       };

@@ -96,6 +96,7 @@ function followRoundTrips({ roundTrips, raft, liveness, tuning }: RunningNode): 
 /** Chores are the work that can wait for a moment. After any change, the next look does them. */
 function doChores(node: RunningNode): void {
   followRoundTrips(node);
+  node.replicationLag.sample();
   if (node.isLeader) {
     node.invitations.expire();
     node.configChanges.tick();

@@ -10,6 +10,7 @@ import { StateCheck } from "../integrity/state-check.ts";
 import { Campaigns } from "../leadership/campaigns.ts";
 import { Leadership } from "../leadership/leadership.ts";
 import { PreferredLeader } from "../leadership/preferred-leader.ts";
+import { ReplicationLag } from "../leadership/replication-lag.ts";
 import { SilenceWatch } from "../leadership/silence-watch.ts";
 import type { Members } from "../membership/members.ts";
 import { PeerLiveness } from "../peers/peer-liveness.ts";
@@ -77,6 +78,7 @@ export class RunningNode extends NodeBase {
   readonly versions: StateVersions = new StateVersions(this);
 
   // What operators and clients see
+  readonly replicationLag: ReplicationLag = new ReplicationLag(this);
   readonly status: Status = new Status(this);
   readonly readiness: Readiness = new Readiness(this);
   readonly settings: SettingsCheck = new SettingsCheck(this);

@@ -5,6 +5,7 @@ import type { ConfChange, ConfChangeSingle, RawNode } from "@parley/raft";
 import type { ClusterTuning } from "../config.ts";
 import { uuidV4 } from "../ids.ts";
 import type { Leadership } from "../leadership/leadership.ts";
+import type { ReplicationLag } from "../leadership/replication-lag.ts";
 import type { Members } from "../membership/members.ts";
 import { encodeContext, isJoint, isWitness, serverOfNode } from "../membership/membership.ts";
 import type { PeerLiveness } from "../peers/peer-liveness.ts";
@@ -37,9 +38,10 @@ interface Needs {
   readonly ports: Pick<ClusterPorts, "random">;
   readonly raft: RawNode;
   readonly driver: Pick<Driver, "run" | "ticker">;
-  readonly members: Pick<Members, "raftId" | "membership" | "isWitness">;
+  readonly members: Pick<Members, "raftId" | "membership" | "isWitness" | "nodeIdOf">;
   readonly liveness: Pick<PeerLiveness, "lastContactMs">;
-  readonly leadership: Pick<Leadership, "handOver">;
+  readonly leadership: Pick<Leadership, "handOver" | "transferee">;
+  readonly replicationLag: Pick<ReplicationLag, "allowsTransfer">;
   readonly invitations: Pick<Invitations, "answer">;
   readonly versions: Pick<StateVersions, "tick">;
   /** Whether a member is this node, or is live and has a link from it. */
@@ -114,8 +116,12 @@ export class ConfigChanges {
     return this.#handOver(why, `server ${toId} to take over`, to.raftId);
   }
 
-  #handOver(why: string, waitingFor: string, to?: number): Answer {
-    if (this.#node.leadership.handOver(why, to)) return waiting(waitingFor);
+  #handOver(why: string, waitingFor: string, to = this.#node.leadership.transferee()): Answer {
+    const { raft, members, leadership, replicationLag } = this.#node;
+    const { progress } = raft.status();
+    if (to !== undefined && !replicationLag.allowsTransfer(to, progress.get(to)?.match ?? 0))
+      return waiting(`server ${members.nodeIdOf(to)} to catch up`);
+    if (leadership.handOver(why, to)) return waiting(waitingFor);
     const message = "No other voter is running to take over as leader. Start one first.";
     throw new ParleyError("WOULD_LOSE_QUORUM", message);
   }

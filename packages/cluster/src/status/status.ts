@@ -18,6 +18,7 @@ import { DOUBT_MS } from "../integrity/doubt.ts";
 import type { Integrity } from "../integrity/integrity.ts";
 import type { StateCheck } from "../integrity/state-check.ts";
 import type { Leadership } from "../leadership/leadership.ts";
+import type { ReplicationLag } from "../leadership/replication-lag.ts";
 import type { Members } from "../membership/members.ts";
 import { isJoint, majorityOf, roleOf } from "../membership/membership.ts";
 import type { PeerLiveness } from "../peers/peer-liveness.ts";
@@ -68,6 +69,7 @@ interface Needs {
   readonly stateCheck: Pick<StateCheck, "problems">;
   readonly leadership: Pick<Leadership, "priority" | "isFitToLead">;
   readonly readiness: Pick<Readiness, "isReady">;
+  readonly replicationLag: Pick<ReplicationLag, "isBehind">;
   readonly settings: Pick<SettingsCheck, "differingOf">;
   readonly nonMembers: Pick<NonMembers, "now">;
   readonly view: Pick<View, "now">;
@@ -228,7 +230,7 @@ export class Status {
   }
 
   #member(server: ServerRecord, matchIndex: number, commit: number): Member {
-    const { members, liveness, time } = this.#node;
+    const { members, liveness, time, replicationLag } = this.#node;
     const { nodeId, role, ...identity } = server;
     const { raftId } = server;
     const isSelf = raftId === members.raftId;
@@ -254,6 +256,7 @@ export class Status {
       brokenLinkIds: this.#brokenLinks.nodeIdsFor(raftId),
       term: report?.term ?? 0,
       lag: Math.max(0, commit - appliedIndex),
+      behind: healthy && replicationLag.isBehind(raftId, matchIndex) ? true : undefined,
       storage: report?.storage,
       stateVersion: report === undefined ? 0 : knownVersion(report.stateVersion),
       priority: report?.priority ?? 0,

@@ -32,7 +32,8 @@ export function withWriteCosts(status: StatusResponse): StatusResponse {
   // A voter that is not measured may be the nearest.
   if (!leader || voters.some((one) => roundTripMs(leader, one) === undefined)) return status;
   const members = status.members.map((via) => {
-    const ms = via.healthy && hasChat(via) ? writeCostMs(status.members, leader, via) : undefined;
+    const serves = via.healthy && !via.behind && hasChat(via);
+    const ms = serves ? writeCostMs(status.members, leader, via) : undefined;
     return ms === undefined ? via : { ...via, writeCostUs: Math.round(ms * 1_000) };
   });
   return { ...status, members };

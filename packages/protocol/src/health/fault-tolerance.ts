@@ -25,8 +25,10 @@ function weaknessOf(voter: Member, status: StatusResponse): string | undefined {
   // A new voter's report that it is ready is on its way for a moment, so that alone says little.
   const hasCause = voter.problems.length > 0 || voter.bytesToGo > CAUGHT_UP_BYTES_MAX;
   if (hasCause && isUnready(voter)) return "not ready";
+  const unlinked = unlinkedPeersOf(voter, status).filter(votes);
+  if (unlinked.length === 0) return voter.behind ? "still catching up" : undefined;
   // Of two voters without a link, only one counts.
-  const peers = unlinkedPeersOf(voter, status).filter((peer) => votes(peer) && peer.id < voter.id);
+  const peers = unlinked.filter((peer) => peer.id < voter.id);
   return peers.length > 0 ? `cut off from ${namesOf(peers)}` : undefined;
 }
 

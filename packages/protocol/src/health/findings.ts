@@ -94,7 +94,9 @@ function faultTolerance(status: StatusResponse): Finding[] {
       .filter((problem) => problem !== whySettingsWait(member))
       .map((problem) => `n${member.id}: ${problem}`),
     healthOf(member, status) === "not_ready" &&
-      `n${member.id} is starting, catching up or stopping. If that lasts, read its log.`,
+      (member.ready
+        ? `n${member.id} has fallen behind the leader. If that lasts, check its network and its disk.`
+        : `n${member.id} is starting, catching up or stopping. If that lasts, read its log.`),
   ]);
   const problems = [isWeak && sentence + remedy, ...silenceProblems(status), ...ofMembers];
   return findings("fault tolerance", problems, sentence);

@@ -40,6 +40,8 @@ test.each<[Partial<Member>[], string]>([
   [[{}, {}, { ready: false, problems: ["damage"] }], "n3 is not ready. No machine may fail."],
   [[{}, {}, { ...DOWN, diverged: true }], "n3 is diverged. No machine may fail."],
   [[{}, {}, { ready: false, bytesToGo: 2 ** 30 }], "n3 is not ready. No machine may fail."],
+  [[{}, {}, { behind: true }], "n3 is still catching up. No machine may fail."],
+  [[{}, {}, { bytesToGo: 2 ** 21 }], "3 voters. Any 1 machine may fail."],
   [[{}, DOWN], "n1 can't reach n2. Nobody can write."],
 ])("fault tolerance %#", (members, sentence) => {
   expect(toleranceOf(statusOf(members)).sentence).toContain(sentence);

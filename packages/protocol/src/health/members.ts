@@ -38,7 +38,7 @@ export function healthOf(member: Member, status: StatusResponse): Health {
   const isCutOff = id === status.nodeId && !status.hasQuorum;
   if (isCutOff || problems.length > 0 || unlinkedPeersOf(member, status).length > 0)
     return "problem";
-  if (isUnready(member)) return "not_ready";
+  if (isUnready(member) || member.behind) return "not_ready";
   return lacksSpace(member) ? "disk_low" : "ok";
 }
 
