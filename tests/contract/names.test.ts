@@ -176,7 +176,8 @@ test("enums have their words", () => {
   expect(words("Consistency")).toEqual(
     expect.arrayContaining(["CONSISTENCY_LOCAL", "CONSISTENCY_LINEARIZABLE"]),
   );
-  expect(typeOf("Event").oneofDecl?.map((one) => one.name)).toEqual(["event"]);
+  // Protobuf describes an optional field as a oneof of its own.
+  expect(typeOf("Event").oneofDecl?.map((one) => one.name)).toEqual(["event", "_author"]);
 });
 
 test("every operation is a unary RPC and a request of the session, and the other way round", () => {

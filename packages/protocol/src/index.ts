@@ -20,6 +20,7 @@ export * from "./role-name.ts";
 export * from "./room-copy.ts";
 export * from "./server-text.ts";
 export { escapeFormulas } from "./text/csv.ts";
+export { hasMentionSign } from "./text/mention-sign.ts";
 export * from "./unseen.ts";
 export * from "./wire.ts";
 export * from "./write-cost.ts";

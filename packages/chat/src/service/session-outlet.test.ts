@@ -243,8 +243,8 @@ test.each([
     await say(roomId);
     for (let count = 0; count < crowd; count += 1) world.connect().hello();
     await forget(bob);
-    // The usual batch and that of an overloaded node both begin now.
-    await world.clock.advance(7_000 - (world.clock.wallMs() % 7_000));
+    // The usual batch and that of an overloaded node both begin after the first lag.
+    await world.clock.advance(7_000 - ((world.clock.wallMs() + 300) % 7_000));
     const marks = () => world.log.proposed.filter(({ op }) => op?.$case === "markRead").length;
     const count = (kind: "typists" | "readReceipts") =>
       bob.frames.flatMap((one): unknown[] => one[kind]).length;

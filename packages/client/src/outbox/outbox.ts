@@ -1,7 +1,6 @@
 // Messages from writing to commit. Each is stored first, then sent by this client or by another one
 // that shares the store (P1, P2).
-import { ParleyError, type SomeFields, withDefaults } from "@parley/protocol";
-import { hasMentionSign } from "@parley/protocol/mention-sign";
+import { hasMentionSign, ParleyError, type SomeFields, withDefaults } from "@parley/protocol";
 import type { ClusterTracker } from "../connection/cluster-tracker.ts";
 import type { SignIn } from "../connection/sign-in.ts";
 import type { Clock, OutboxItem, OutboxStore, Random } from "../ports.ts";
