@@ -46,12 +46,13 @@ export class SnapshotFiles implements SnapshotStore {
     }
   }
 
+  /** Returns fewer bytes where the file ends. */
   read(snapshotId: string, offset: number, length: number): Promise<SnapshotPiece> {
     return this.withOutgoing(snapshotId, "read", async (path) => {
       await using file = await open(path);
-      const bytes = new Uint8Array(length);
-      const { bytesRead } = await file.read(bytes, 0, length, offset);
-      if (length > 0 && bytesRead === length) return { bytes, crc32: crc32(bytes) };
+      const { buffer, bytesRead } = await file.read(new Uint8Array(length), 0, length, offset);
+      const bytes = buffer.subarray(0, bytesRead);
+      if (bytesRead > 0) return { bytes, crc32: crc32(bytes) };
       throw StorageError.at("corrupt", path, `it ends before ${offset + length}`);
     });
   }
