@@ -70,12 +70,17 @@ function skipOtherRows(list: HTMLElement): void {
     .map((control) => ({ control, before: control.getAttribute("tabindex") }))
     .filter(({ before }) => before !== "-1");
   for (const { control } of skipped) control.tabIndex = -1;
-  setTimeout(() => {
+  const restore = (): void => {
+    clearTimeout(timer);
+    window.removeEventListener("keydown", restore, true);
     for (const { control, before } of skipped) {
       if (before === null) control.removeAttribute("tabindex");
       else control.setAttribute("tabindex", before);
     }
-  });
+  };
+  const timer = setTimeout(restore);
+  // A busy browser handles further keys before its timers.
+  window.addEventListener("keydown", restore, true);
 }
 
 /** A draft that is longer than its field keeps these keys for itself. */
