@@ -1,6 +1,11 @@
 // Shared by the pages that come before signing in.
-import { type CallResult, ParleyClient, webSocketTransport } from "@parley/client/browser";
-import { type PropsWithChildren, useEffect, useState } from "react";
+import {
+  type CallResult,
+  ParleyClient,
+  SINCE_0_3_0,
+  webSocketTransport,
+} from "@parley/client/browser";
+import { type PropsWithChildren, useEffect, useEffectEvent, useState } from "react";
 import { type SavedSignIn, savedServers } from "../../chat/local-storage.ts";
 import { followNetwork } from "../../chat/network.ts";
 import { brand, setBrand } from "../../chat/team.ts";
@@ -33,6 +38,17 @@ export function useVisitor(invite = "", passwordSecret?: string) {
     if (answer?.entrance) setBrand(answer.entrance.teamName, answer.entrance.logoVersion);
     return answer;
   }, client);
+  // A cluster that was just founded has no entrance until its state version has risen.
+  const lacksEntrance = registration !== undefined && registration.entrance === undefined;
+  const askAgain = useEffectEvent(() => void reload());
+  useEffect(() => {
+    if (client === undefined || !lacksEntrance) return;
+    const check = (): void => {
+      if (client.stateVersion >= SINCE_0_3_0) askAgain();
+    };
+    check();
+    return client.onState(check);
+  }, [client, lacksEntrance]);
   return { client, isOffline, registration, reload };
 }
 
