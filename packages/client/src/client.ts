@@ -29,6 +29,7 @@ import type {
   QueuedSend,
   SendOptions,
   SendResult,
+  SentText,
 } from "./outbox/sends.ts";
 import type { OutboxPeers } from "./outbox/sharing.ts";
 import type { Clock, OutboxItem, OutboxStore, Random, Transport, Trouble } from "./ports.ts";
@@ -314,12 +315,12 @@ export class ParleyClient {
    * order within its room (P3). It has no deadline. Rejects on a permanent failure, with CANCELLED,
    * or with LIMIT_REACHED if the outbox is full.
    */
-  send(roomId: number, body: string, options?: SendOptions): Promise<SendResult> {
+  send(roomId: number, body: SentText, options?: SendOptions): Promise<SendResult> {
     return this.enqueue(roomId, body, options).committed;
   }
 
   /** Like `send`, for applications that show a message before it is committed. */
-  enqueue(roomId: number, body: string, options?: SendOptions): QueuedSend {
+  enqueue(roomId: number, body: SentText, options?: SendOptions): QueuedSend {
     if (this.#core.phase === "closed") return refusedSend("", closed());
     this.#core.signals.typedAtMs.delete(roomId);
     this.#core.connection.hurry();

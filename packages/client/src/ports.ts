@@ -91,6 +91,10 @@ export interface OutboxItem {
   readonly accountId: number;
   readonly roomId: number;
   readonly body: string;
+  /** See `Message.exact`. */
+  readonly exact?: boolean | undefined;
+  /** See `SendOptions.format`. */
+  readonly format?: "commonmark" | undefined;
   /** 0 = answers nothing. */
   readonly replyToSeq: number;
   /** Left out or 0 = in no thread. */

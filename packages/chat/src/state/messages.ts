@@ -178,6 +178,7 @@ export function messageView(row: MessageRow, author: string): Message {
     previews: row.previews?.length ? LinkPreviews.decode(row.previews) : undefined,
     imported: isImported(row) || undefined,
     mentionedAs: mentions.names,
+    exact: row.exact || undefined,
   };
 }
 

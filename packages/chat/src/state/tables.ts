@@ -245,6 +245,8 @@ export const MESSAGES = new Table("messages", {
     source: text,
     /** An encoded LinkPreviews. If it is empty, the message gets no more. */
     previews: blobOrNull,
+    /** The body is in the exact form. */
+    exact: bool,
   },
   addedFrom: "version",
   unique: {

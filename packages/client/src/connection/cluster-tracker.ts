@@ -39,6 +39,8 @@ export class ClusterTracker {
   id: string;
   /** No read may show an older state as current (P4). */
   seenRevision: number;
+  /** The highest that a node has reported. One that lags behind supports it too. */
+  seenStateVersion = 0;
   /** The node in use, or the last one; 0 = none yet. */
   nodeId = 0;
   /** The servers' clock minus this device's. */
@@ -110,6 +112,7 @@ export class ClusterTracker {
     this.view = view;
     this.#viewAtMs = clock.monotonicMs();
     this.#useId(view.clusterId);
+    this.seenStateVersion = Math.max(this.seenStateVersion, view.stateVersion ?? 0);
     this.#needs.changed();
     if (view.hasQuorum) {
       this.#noQuorumSinceMs = undefined;
@@ -140,6 +143,7 @@ export class ClusterTracker {
     // Revisions of another cluster mean nothing in this one.
     if (this.id !== "") {
       this.seenRevision = 0;
+      this.seenStateVersion = 0;
       this.positions = [];
     }
     this.id = id;

@@ -11,7 +11,14 @@ import { type CancellationNeeds, Cancellations } from "./cancellations.ts";
 import { Entries } from "./entries.ts";
 import { asFailure, awaitsDeletion, cancelled, Entry, flawOf, optional } from "./entry.ts";
 import { SendWindow, type SendWindowNeeds } from "./send-window.ts";
-import type { OutboxBounds, OutboxChange, QueuedSend, SendOptions, SendResult } from "./sends.ts";
+import type {
+  OutboxBounds,
+  OutboxChange,
+  QueuedSend,
+  SendOptions,
+  SendResult,
+  SentText,
+} from "./sends.ts";
 import { newsOf, type OutboxPeers, Sharing, type SharingNeeds } from "./sharing.ts";
 
 interface Needs {
@@ -173,20 +180,23 @@ export class Outbox {
     await this.store.close();
   }
 
-  enqueue(roomId: number, body: string, options: SendOptions = {}): QueuedSend {
+  enqueue(roomId: number, text: SentText, options: SendOptions = {}): QueuedSend {
     const clientMessageId = options.clientMessageId ?? this.#ids.next();
-    const entry = new Entry({
+    let item: OutboxItem = {
       clientMessageId,
       clusterId: this.#needs.cluster.id,
       accountId: this.#needs.signIn.account?.id ?? 0,
       roomId,
       // A caller in JavaScript may send files without a text.
-      body: body ?? "",
+      body: typeof text === "string" ? text : (text?.body ?? ""),
       replyToSeq: options.replyToSeq ?? 0,
       threadRootSeq: options.threadRootSeq ?? 0,
       files: options.files,
       queuedAtMs: this.#needs.clock.wallMs(),
-    });
+    };
+    if (typeof text !== "string" && text?.exact) item = { ...item, exact: true };
+    if (options.format) item = { ...item, format: options.format };
+    const entry = new Entry(item);
     const refusal = options.signal?.aborted ? cancelled() : this.#refusal(entry, options);
     if (refusal !== undefined) return refusedSend(clientMessageId, refusal);
     entry.result = new Deferred(options.signal, () => this.cancellations.abort(entry));

@@ -184,6 +184,8 @@ export class SendWindow {
     const value = {
       roomId,
       body,
+      exact: entry.item.exact,
+      format: entry.item.format,
       clientMessageId,
       replyToSeq,
       threadRootSeq,

@@ -2,6 +2,9 @@
 import type { Message, ParleyError } from "@parley/protocol";
 import type { OutboxFile, OutboxItem } from "../ports.ts";
 
+/** A text as it was typed, or a body with its flag, such as another message. */
+export type SentText = string | Pick<Message, "body" | "exact">;
+
 export interface SendResult {
   readonly message: Message;
   /** How many members held it on disk when it was answered. */
@@ -9,6 +12,8 @@ export interface SendResult {
 }
 
 export interface SendOptions {
+  /** The server converts the text from this format. */
+  readonly format?: "commonmark" | undefined;
   /** The message that this one replies to. */
   readonly replyToSeq?: number | undefined;
   /** The root of the thread to post in. */

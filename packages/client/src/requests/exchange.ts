@@ -11,10 +11,12 @@ import {
   Request,
   renewed,
 } from "@parley/protocol";
+import type { ClusterTracker } from "../connection/cluster-tracker.ts";
 import type { Connection } from "../connection/connection.ts";
 import type { Hedging } from "../connection/hedging.ts";
 import type { Link } from "../connection/link.ts";
 import type { Clock } from "../ports.ts";
+import { refusalBeforeUpgrade } from "../releases/0.4.0.ts";
 import { isTransient } from "../retry.ts";
 import { TIMING } from "../timing.ts";
 import { Alarm, coalesced } from "../waiting.ts";
@@ -36,6 +38,7 @@ export interface Ask {
 
 interface Needs {
   readonly clock: Clock;
+  readonly cluster: Pick<ClusterTracker, "seenStateVersion">;
   readonly connection: Pick<Connection, "broken" | "distance" | "pace" | "standby">;
   readonly hedging: Pick<Hedging, "overdue" | "settled" | "won">;
 }
@@ -185,7 +188,7 @@ export class Exchange {
     let parts: Uint8Array[] = [];
     let bytes = 0;
     for (const pending of batch) {
-      const part = encodeRequest(pending, link);
+      const part = encodeRequest(pending, link, this.#needs.cluster.seenStateVersion);
       if (part instanceof ParleyError) {
         // Failing it here spares the rest of the frame.
         this.#refuse(pending, link, part);
@@ -240,9 +243,15 @@ export class Exchange {
   }
 }
 
-function encodeRequest({ id, ask, primary, hedge }: Pending, link: Link): Uint8Array | ParleyError {
+function encodeRequest(
+  { id, ask, primary, hedge }: Pending,
+  link: Link,
+  stateVersion: number,
+): Uint8Array | ParleyError {
   try {
     const { op, timeoutMs } = ask.build();
+    const refusal = refusalBeforeUpgrade(op, stateVersion);
+    if (refusal !== undefined) return refusal;
     const sent = primary?.link === link ? primary : hedge;
     if (sent !== undefined) sent.answerByMs = sent.sentAtMs + timeoutMs + TIMING.overdueMs;
     const part = lengthDelimitedField(

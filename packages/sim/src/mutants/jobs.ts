@@ -190,7 +190,7 @@ export const JOB_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: LATER,
-        search: "{ ...messageIn(row), body, mentionIds, mentionsRoom }",
+        search: "{ ...before, body, exact, mentionIds, mentionsRoom }",
         replacement: "messageIn(row)",
       },
     ],

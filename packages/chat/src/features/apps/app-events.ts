@@ -10,7 +10,7 @@ import { erasedWithAccount, type Feature } from "../../feature.ts";
 import { erasedByAge, erasedWithMessage, SWEPT_ROWS_MAX } from "../../life-cycle.ts";
 import { internalCommand, internalRead, logged } from "../../operation.ts";
 import { scalar } from "../../sql/database.ts";
-import { int, rowId, Table, text } from "../../sql/table.ts";
+import { bool, int, rowId, Table, text } from "../../sql/table.ts";
 import { isPublic } from "../../state/access.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
 import type { ChatState } from "../../state/state.ts";
@@ -61,6 +61,8 @@ const EVENTS = new Table("app_events", {
     ageMs: int,
     /** A mention is two events, 1 and 2, which an app acknowledges apart. 0 = it is all in one. */
     part: int,
+    /** Of the former body. */
+    exact: bool,
   },
   addedFrom: "part",
   indexes: { app_events_edits: "(message_id) WHERE kind = 'edited'" },
@@ -83,7 +85,7 @@ export const LAST_APP_EVENTS = new CachedMap<number>("app events");
 export interface AppEvent
   extends Pick<
     EventRow,
-    "number" | "revision" | "roomId" | "actorId" | "detail" | "atMs" | "part"
+    "number" | "revision" | "roomId" | "actorId" | "detail" | "exact" | "atMs" | "part"
   > {
   readonly kind: AppEventKind;
   /** In its present form. Undefined unless it is about a message. */
@@ -104,12 +106,13 @@ function tellApps(
   { message, detail = "" }: { readonly message?: MessageRow; readonly detail?: string } = {},
 ): void {
   const { state, db, revision, dateMs: atMs, ageMs } = context;
+  const exact = kind === "edited" && message?.exact === true;
   for (const accountId of listenersOf(state)) {
     const event = { accountId, kind, revision, roomId, messageId: message?.id ?? 0, actorId };
     for (const part of partsFor(state, accountId, kind, roomId, message)) {
       const queue = db.get(QUEUES.byKey, accountId) as QueueRow;
       const number = queue.last + 1;
-      db.insert(EVENTS, { ...event, number, detail, atMs, ageMs, part });
+      db.insert(EVENTS, { ...event, number, detail, exact, atMs, ageMs, part });
       dropOverdue(context, db.update(QUEUES, queue, { last: number }), DROPPED_AT_ONCE);
       context.changes.push(LAST_APP_EVENTS.change(accountId, number));
     }
@@ -226,9 +229,21 @@ export const nextAppEvent = internalRead(
 );
 
 function eventOf(rows: Rows, row: EventRow): AppEvent | undefined {
-  const { accountId, number, revision, roomId, messageId, actorId, detail, atMs, part } = row;
+  const { accountId, number, revision, roomId, messageId, actorId, detail, exact, atMs, part } =
+    row;
   const kind = row.kind as AppEventKind;
-  const event = { number, kind, revision, roomId, actorId, detail, atMs, part, post: undefined };
+  const event = {
+    number,
+    kind,
+    revision,
+    roomId,
+    actorId,
+    detail,
+    exact,
+    atMs,
+    part,
+    post: undefined,
+  };
   if (!isStillSubscribed(rows, accountId, kind, part)) return undefined;
   if (kind === "personCreated") return rows.account(actorId)?.deleted ? undefined : event;
   if (isOfTeam(kind)) {

@@ -11,9 +11,11 @@ import {
   ParleyError,
   type PostCommand,
   PostEphemeralResponse,
+  type PostRequest,
   PostResponse,
   PostResponseFields,
   type SchedulePostCommand,
+  untranslated,
 } from "@parley/protocol";
 import {
   cutToBytes,
@@ -43,15 +45,17 @@ import {
   schedule,
   sentBefore,
   validateBody,
+  versionFor,
 } from "../messages/index.ts";
 
 const SENDER: Line = { what: "A card's sender", bytesMax: LIMITS.displayNameBytesMax };
 
 /** What a message says, as a command holds it. */
-type Content = Pick<PostCommand, "body" | "card">;
+type Content = Pick<PostCommand, "body" | "exact" | "card">;
 
 const post = write("post", {
-  since: ({ replyToSeq }) => (replyToSeq ? STATE_VERSION_0_4_0 : STATE_VERSION_0_3_0),
+  since: (command) =>
+    versionFor(command, command.replyToSeq ? STATE_VERSION_0_4_0 : STATE_VERSION_0_3_0),
   isRateLimited: true,
   prepare: (request) => ({ ...request, ...contentOf(request) }),
   normalise(draft) {
@@ -76,7 +80,7 @@ const post = write("post", {
 });
 
 const schedulePost = write("schedulePost", {
-  since: STATE_VERSION_0_4_0,
+  since: (command) => versionFor(command, STATE_VERSION_0_4_0),
   isRateLimited: true,
   prepare: (request) => ({ ...request, ...contentOf(request) }),
   normalise(draft) {
@@ -87,9 +91,13 @@ const schedulePost = write("schedulePost", {
     SEND.check(asScheduled(command));
     checkContent(command);
   },
-  retryKey: ({ dueAtMs, roomId, threadRootSeq, body, card }) => [
-    ...[dueAtMs, roomId, threadRootSeq, body],
+  retryKey: ({ dueAtMs, roomId, threadRootSeq, body, exact, card }) => [
+    dueAtMs,
+    roomId,
+    threadRootSeq,
+    body,
     contentHash([card]),
+    exact,
   ],
   apply(context, account, command) {
     checkBot(account);
@@ -98,8 +106,10 @@ const schedulePost = write("schedulePost", {
 });
 
 const updatePost = write("updatePost", {
-  since: ({ version, partial }) =>
-    (version ?? partial) === undefined ? STATE_VERSION_0_3_0 : STATE_VERSION_0_4_0,
+  since(command) {
+    const isStreamed = (command.version ?? command.partial) !== undefined;
+    return versionFor(command, isStreamed ? STATE_VERSION_0_4_0 : STATE_VERSION_0_3_0);
+  },
   isRateLimited: true,
   prepare: ({ requestId: _, ...request }) => ({ ...request, ...contentOf(request) }),
   normalise: (draft) => ({ ...draft, body: validateBody(draft.body) }),
@@ -108,14 +118,14 @@ const updatePost = write("updatePost", {
     checkBody(command.body);
     checkContent(command);
   },
-  retryKey: ({ roomId, seq, body, card }) => [roomId, seq, body, contentHash([card])],
-  apply(context, account, { roomId, seq, body, card, source, version, partial }) {
+  retryKey: ({ roomId, seq, body, exact, card }) => [roomId, seq, body, contentHash([card]), exact],
+  apply(context, account, { roomId, seq, body, exact = false, card, source, version, partial }) {
     checkBot(account);
     const { room, row } = editable(context, account, roomId, seq);
     if (version !== undefined && version !== row.version) {
       throw new ParleyError("VERSION_CONFLICT", "The message has changed meanwhile.");
     }
-    const content = { body, card: orNull(card), source, attachments: row.attachments };
+    const content = { body, exact, card: orNull(card), source, attachments: row.attachments };
     rewrite(context, room, row, content, partial);
   },
 });
@@ -125,7 +135,7 @@ const postEphemeral = served("postEphemeral", async (node, request, caller, acto
   const { roomId, accountId, threadRootSeq } = request;
   const bot = accessCache.account(actor.accountId);
   checkBot(bot);
-  const { body, card } = contentOf(request);
+  const { body, exact, card } = contentOf(request);
   if (body !== "" || request.id === "") validateBody(body);
   checkContent({ card, source: "" });
   checkSeq(threadRootSeq, 0);
@@ -134,6 +144,12 @@ const postEphemeral = served("postEphemeral", async (node, request, caller, acto
   node.takeRate(actor.accountId);
   await node.becomeCurrent(caller);
   checkMayWrite(node, roomId, actor);
+  if (accessCache.stateVersion < versionFor({ exact }, 0)) {
+    throw new ParleyError(
+      "NOT_YET_SUPPORTED",
+      untranslated("An exact body needs state version 24."),
+    );
+  }
   if (!accessCache.isMember(roomId, accountId)) {
     throw new ParleyError("NOT_A_MEMBER", "That person is not in the room.", {
       subject: "account",
@@ -143,8 +159,17 @@ const postEphemeral = served("postEphemeral", async (node, request, caller, acto
     throw new ParleyError("BLOCKED", "That person has blocked this bot.");
   }
   const ephemeral = {
-    ...{ id, roomId, threadRootSeq, accountId, body, card: request.card, seal: NO_BYTES },
-    ...{ botId: actor.accountId, bot: bot?.username ?? "", sentAtMs: node.wallMs() },
+    id,
+    roomId,
+    threadRootSeq,
+    accountId,
+    body,
+    exact,
+    card: request.card,
+    seal: NO_BYTES,
+    botId: actor.accountId,
+    bot: bot?.username ?? "",
+    sentAtMs: node.wallMs(),
     isStatus: request.isStatus || undefined,
   };
   const seal = node.authentication.sealOf(ephemeral.botId, sealedPartOf(ephemeral));
@@ -172,13 +197,13 @@ export function checkBot(account: { readonly bot?: boolean | undefined } | undef
   if (!account?.bot) throw denied("Only bots can post. People use Send.");
 }
 
-function contentOf({ body, card }: { body: string; card?: Card | undefined }): Content {
-  if (card === undefined) return { body, card: NO_BYTES };
+function contentOf({ body, exact, card }: Pick<PostRequest, "body" | "exact" | "card">): Content {
+  if (card === undefined) return { body, exact: exact || undefined, card: NO_BYTES };
   const encoded = Card.encode(card).finish();
   checkCardBytes(encoded);
   const words = cutToBytes(textOfCard(card), LIMITS.bodyBytesMax);
   ensure(words !== "", "The card has no words.", "message");
-  return { body: words, card: encoded };
+  return { body: words, exact: undefined, card: encoded };
 }
 
 function asMessage(command: PostCommand): NewMessage {

@@ -58,6 +58,7 @@ import {
   storedBody,
   storeMessage,
   summaryWith,
+  versionFor,
 } from "../messages/index.ts";
 import {
   checkMessageKey,
@@ -84,6 +85,8 @@ const NO_AUTHOR = "The author has no account.";
 const MESSAGE_LINK = /^\/r\/\d{1,16}\/\d{1,16}(\?thread=\d{1,16})?$/;
 
 const isImportedLink = (url: string) => isCardUrl(url) || MESSAGE_LINK.test(url);
+/** The body of a card is its words, and may be cut anywhere. */
+const isExact = ({ exact, card }: ImportedMessage) => exact === true && card.length === 0;
 const isGone = ({ kind }: ImportedMessage) => kind === DELETION || kind === MISSING_ROOT;
 
 const importMessages = served("importMessages", async (node, { messages }, caller, actor) => {
@@ -168,7 +171,7 @@ function checkMessage(message: ImportedMessage): void {
 }
 
 const importMessage = logged("importMessage", ImportOutcome, {
-  since: STATE_VERSION_0_3_0,
+  since: ({ message }) => versionFor(message, STATE_VERSION_0_3_0),
   costUs: 40,
   check({ message, afterKey }) {
     ensure(message !== undefined, "The message is missing.");
@@ -247,6 +250,7 @@ function append(context: ApplyContext, room: RoomRow, message: ImportedMessage):
     card: deleted ? null : orNull(message.card),
     source: "",
     previews: deleted ? null : previewsOf(context, message),
+    exact: !deleted && isExact(message),
   };
   imported.note(room, row);
   if (message.kind === MISSING_ROOT) saveKey(context, row.clientMessageId, id);
@@ -284,22 +288,22 @@ function revise(
   if (row.deleted) return false;
   const reactions = withReactions(context, row, message.reactions);
   const pinnedRevision = row.pinnedRevision || (message.pinned ? context.revision : 0);
-  const [body, editedAtMs] = [
-    storedBody(context, message.body),
-    Math.min(message.editedAtMs, context.dateMs),
-  ];
+  const body = storedBody(context, message.body);
+  const exact = isExact(message);
+  const editedAtMs = Math.min(message.editedAtMs, context.dateMs);
   const isEdited = editedAtMs > row.editedAtMs;
   // Otherwise the same words may only have lost a name or a link, which a later export lacks.
   const isBetter =
     message.kind === EDIT || attachments !== row.attachments || importsAsIn030(context.state);
-  const isRewritten = isEdited || (isBetter && editedAtMs === row.editedAtMs && body !== row.body);
+  const differs = body !== row.body || exact !== row.exact;
+  const isRewritten = isEdited || (isBetter && editedAtMs === row.editedAtMs && differs);
   const isSame =
     attachments === row.attachments &&
     reactions === row.reactions &&
     pinnedRevision === row.pinnedRevision;
   if (isSame && !isRewritten) return false;
   const version = row.version + Number(isEdited);
-  const text = isRewritten && { body, card: orNull(message.card), editedAtMs, version };
+  const text = isRewritten && { body, exact, card: orNull(message.card), editedAtMs, version };
   context.publishMessage(room, row, { ...text, attachments, reactions, pinnedRevision });
   if (isEdited) eraseFrom(context, room, message.key, message.sequels + 1);
   return true;

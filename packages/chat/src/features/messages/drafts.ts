@@ -1,16 +1,18 @@
 // What an account has begun to write. A save names the draft that it was made from, and changes
 // nothing if another device came first. The devices merge; see the SDK's `DraftSync`.
-import { Draft, EventFields, envelope, LIMITS } from "@parley/protocol";
+import { Draft, DraftFiles, EventFields, envelope, LIMITS } from "@parley/protocol";
 import { checkRoomId, checkSeq, ensure, isWhole, limitReached } from "../../checks.ts";
 import { erasedWithAccount, type Feature } from "../../feature.ts";
 import { erasedWithRoom, SWEPT_ROWS_MAX } from "../../life-cycle.ts";
 import { everyField, read, write } from "../../operation.ts";
 import { query } from "../../sql/database.ts";
-import { int, Table, text } from "../../sql/table.ts";
+import { blobOrNull, bool, int, Table, text } from "../../sql/table.ts";
 import { membershipOf } from "../../state/access.ts";
 import { pending, since } from "../../state/catch-up.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
-import { STATE_VERSION_0_4_0 } from "../../state-version.ts";
+import { STATE_VERSION_0_4_0, STATE_VERSION_0_5_0 } from "../../state-version.ts";
+import { checkLine, LINES } from "../../text.ts";
+import { isExactAfter, versionFor } from "./exact.ts";
 import { checkBody } from "./messages.ts";
 
 /** An empty draft stays, so that a device which was away can tell "sent" from "never saved". */
@@ -25,7 +27,11 @@ const DRAFTS = new Table("drafts", {
     replyToSeq: int,
     deviceId: text,
     text,
+    exact: bool,
+    /** An encoded DraftFiles. */
+    attached: blobOrNull,
   },
+  addedFrom: "exact",
   indexes: { drafts_by_room: "(room_id, account_id, thread_root_seq)" },
 });
 type DraftRow = typeof DRAFTS.blank;
@@ -36,12 +42,14 @@ const IN_ROOM = DRAFTS.where(
   `room_id = ? ORDER BY account_id, thread_root_seq LIMIT ${SWEPT_ROWS_MAX}`,
 );
 const PLACES = query<[roomId: number, threadRootSeq: number, revision: number, isEmpty: number]>(
-  "SELECT room_id, thread_root_seq, revision, text = '' FROM drafts WHERE account_id = ?",
+  `SELECT room_id, thread_root_seq, revision, text = '' AND attached IS NULL
+   FROM drafts WHERE account_id = ?`,
 );
 const DEVICE_ID = /^[\w-]{0,64}$/;
 
 const saveDraft = write("saveDraft", {
-  since: STATE_VERSION_0_4_0,
+  since: (command) =>
+    command.attached ? STATE_VERSION_0_5_0 : versionFor(command, STATE_VERSION_0_4_0),
   costUs: 2_000,
   isRateLimited: true,
   check(command) {
@@ -49,18 +57,30 @@ const saveDraft = write("saveDraft", {
     checkSeq(command.threadRootSeq, 0);
     checkSeq(command.replyToSeq, 0);
     if (command.text !== "") checkBody(command.text);
+    if (command.attached) checkFiles(command.attached);
     ensure(DEVICE_ID.test(command.deviceId), "A device's id has up to 64 letters and digits.");
     ensure(isWhole(command.baseRevision), "The base revision is out of range.");
   },
-  retryKey: everyField,
-  apply(context, account, { roomId, threadRootSeq, text, replyToSeq, deviceId, baseRevision }) {
+  retryKey: ({ exact, attached, ...rest }) => [
+    ...everyField(rest),
+    exact || undefined,
+    attached && JSON.stringify(attached),
+  ],
+  apply(context, account, command) {
+    const { roomId, threadRootSeq, text, replyToSeq, deviceId, baseRevision } = command;
     const { db, revision } = context;
     membershipOf(context, roomId, account);
     const place = { accountId: account.id, roomId, threadRootSeq };
     const before = db.get(DRAFTS.byKey, account.id, roomId, threadRootSeq);
     if ((before?.revision ?? 0) !== baseRevision) return { saved: false };
     if (before === undefined) makeSpace(context, account.id);
-    const row = { ...place, revision, replyToSeq, deviceId, text };
+    const stored = before ?? DRAFTS.blank;
+    const exact = isExactAfter(
+      { body: stored.text, exact: stored.exact },
+      { body: text, exact: command.exact },
+    );
+    const attached = command.attached ? encodeFiles(command.attached) : stored.attached;
+    const row = { ...place, revision, replyToSeq, deviceId, text, exact, attached };
     db.put(DRAFTS, row);
     context.toAccount(account.id, draftEvent(row));
     return { saved: true };
@@ -70,6 +90,23 @@ const saveDraft = write("saveDraft", {
 const listDrafts = read("listDrafts", {
   answer: (rows, { id }) => ({ drafts: savedSince(rows, id, 0).map(draftView) }),
 });
+
+/** They grant nothing: a send looks each id up among its author's own uploads. */
+function checkFiles({ files }: DraftFiles): void {
+  const areFew = files.length <= LIMITS.unsentFilesPerAccountMax;
+  ensure(
+    areFew && files.every(({ size, atMs }) => isWhole(size) && isWhole(atMs)),
+    "A file is out of range.",
+  );
+  for (const { clientFileId, name } of files) {
+    checkLine(LINES.fileId, clientFileId);
+    checkLine(LINES.fileName, name);
+  }
+}
+
+function encodeFiles(attached: DraftFiles): Uint8Array | null {
+  return attached.files.length === 0 ? null : DraftFiles.encode(attached).finish();
+}
 
 /** Those of a deleted room wait for the sweeper. */
 function savedSince(rows: Rows, accountId: number, revision: number): DraftRow[] {
@@ -89,8 +126,12 @@ function makeSpace({ db }: ApplyContext, accountId: number): void {
   db.delete(DRAFTS, db.all(DRAFTS.byKey, accountId, oldest[0], oldest[1]));
 }
 
-function draftView({ accountId: _, ...draft }: DraftRow): Draft {
-  return draft;
+function draftView({ accountId: _, exact, attached, ...draft }: DraftRow): Draft {
+  return {
+    ...draft,
+    exact: exact || undefined,
+    attached: attached ? DraftFiles.decode(attached) : undefined,
+  };
 }
 
 function draftEvent(row: DraftRow): Uint8Array {

@@ -21,14 +21,17 @@ import type { AccountRow, MessageRow, RoomRow } from "../../state/tables.ts";
 import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
 import { attachmentsWithout, dropAttached } from "../files/index.ts";
 import { inPublic } from "../shared/audit-log.ts";
+import { isExactAfter, versionFor } from "./exact.ts";
 import { keepPreviews } from "./link-previews.ts";
 import { correctCounts, withoutNames } from "./mentions.ts";
 import { checkBody, ownMessage, storedBody, validateBody } from "./messages.ts";
 import { summaryWithout } from "./threads.ts";
 
 const edit = write("edit", {
-  since: ({ removedFileIds, allowEmptyBody }) =>
-    allowEmptyBody || removedFileIds.length > 0 ? STATE_VERSION_0_3_0 : VERSIONS_0_1_0.edit,
+  since(command) {
+    const isOfFiles = command.allowEmptyBody || command.removedFileIds.length > 0;
+    return versionFor(command, isOfFiles ? STATE_VERSION_0_3_0 : VERSIONS_0_1_0.edit);
+  },
   prepare: (request, { accessCache }) => ({
     ...request,
     allowEmptyBody:
@@ -47,12 +50,13 @@ const edit = write("edit", {
     const isInRange = isId(command.seq) && isWhole(command.expectedVersion);
     ensure(isInRange, "A sequence number or version is out of range.");
   },
-  retryKey: ({ roomId, seq, body, expectedVersion, removedFileIds }) => [
+  retryKey: ({ roomId, seq, body, exact, expectedVersion, removedFileIds }) => [
     roomId,
     seq,
     body,
     expectedVersion,
     ...removedFileIds,
+    exact || undefined,
   ],
   remember({ state, revision }, response) {
     if (state.stateVersion < STATE_VERSION_0_2_0_EARLY) return response;
@@ -62,7 +66,8 @@ const edit = write("edit", {
     const row = context.state.messages.bySeq(roomId, seq);
     return { message: kept.message ?? (row && ownMessage(context, row)) };
   },
-  apply(context, account, { roomId, seq, body, expectedVersion, removedFileIds }) {
+  apply(context, account, command) {
+    const { roomId, seq, body, expectedVersion, removedFileIds } = command;
     const { room, row } = editable(context, account, roomId, seq);
     if (row.version !== expectedVersion)
       throw new ParleyError(
@@ -72,7 +77,9 @@ const edit = write("edit", {
     const attachments = attachmentsWithout(row, removedFileIds);
     ensure(body !== "" || attachments !== null, "The message is empty.", "message");
     dropAttached(context, row, removedFileIds);
-    return { message: rewrite(context, room, row, { attachments, body, card: null, source: "" }) };
+    const exact = isExactAfter(row, command);
+    const content = { attachments, body, exact, card: null, source: "" };
+    return { message: rewrite(context, room, row, content) };
   },
 });
 
@@ -95,7 +102,7 @@ export function rewrite(
   context: ApplyContext,
   room: RoomRow,
   row: MessageRow,
-  content: Pick<MessageRow, "body" | "card" | "source" | "attachments">,
+  content: Pick<MessageRow, "body" | "exact" | "card" | "source" | "attachments">,
   isPartial = false,
 ): Message {
   const { authorId: byId, body: detail } = row;
@@ -111,6 +118,7 @@ export function rewrite(
 
 const TOMBSTONE = {
   body: "",
+  exact: false,
   deleted: true,
   reactions: null,
   pinnedRevision: 0,

@@ -2,6 +2,7 @@
 // Other subjects and packages use only what is exported here.
 
 export { editable, eraseMessages, rewrite } from "./editing.ts";
+export { versionFor } from "./exact.ts";
 export { firstSince, lastShown } from "./jump-to-date.ts";
 export { LINK_PREVIEWS_ON, linkingMessage, messagesWithLinks } from "./link-previews.ts";
 export { mentionsIn, mostCalledBy, namesOf } from "./mentions.ts";

@@ -44,6 +44,7 @@ import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
 import { checkLine, LINES, VISIBLE } from "../../text.ts";
 import { attachFiles, checkFileIds } from "../files/index.ts";
 import { skippedUpTo } from "../shared/retention-store.ts";
+import { versionFor } from "./exact.ts";
 import { addMentions, correctCounts, type Mentions, mentionsOf, NO_MENTIONS } from "./mentions.ts";
 import { missedMessages } from "./missed-messages.ts";
 import { noteQuote } from "./notices.ts";
@@ -61,7 +62,7 @@ const DESCENDING = messagesWhere(`${BETWEEN} DESC LIMIT ?`);
  * scheduled message takes the same steps.
  */
 export const SEND = {
-  since: VERSIONS_0_1_0.send,
+  since: (command) => versionFor(command, VERSIONS_0_1_0.send(command)),
   isRateLimited: true,
   // The mentions are filled in just before it is proposed; see service/writes.ts.
   prepare: (request: SendRequest) => sendDraft(request, NO_MENTIONS),
@@ -164,6 +165,7 @@ export function sendDraft(request: SendRequest, mentions: Mentions): SendCommand
     mentionsRoom: mentions.mentionsRoom,
     threadRootSeq: request.threadRootSeq,
     clientFileIds: request.clientFileIds,
+    exact: request.exact || undefined,
   };
 }
 
@@ -208,6 +210,7 @@ function append(
     card: command.card ?? null,
     source: command.source ?? "",
     previews: null,
+    exact: command.exact === true,
   };
   storeMessage(context, room, sender, row);
   return row;
@@ -281,6 +284,7 @@ function hasMentions({ mentionIds, mentionsRoom }: SendCommand): boolean {
   return mentionIds.length > 0 || mentionsRoom;
 }
 
+/** Without `exact`, which an older client on the same outbox leaves out of its retry. */
 function sendContentHash(command: NewMessage): number {
   const { roomId, body, replyToSeq, threadRootSeq } = command;
   // The same source may give another body, once a room that it names has been renamed.

@@ -35,6 +35,7 @@ import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts
 import { checkLine, type Line, validateShown } from "../../text.ts";
 import { dropHeldFiles, fileNamesOf, holdFiles } from "../files/index.ts";
 import { hasRetention, isExpired, keepMsOf, retentionOf } from "../shared/retention-store.ts";
+import { isExactAfter, versionFor } from "./exact.ts";
 import { NO_MENTIONS } from "./mentions.ts";
 import {
   checkBody,
@@ -100,7 +101,7 @@ const addReminder = write("addReminder", {
 });
 
 const scheduleMessage = write("scheduleMessage", {
-  since: STATE_VERSION_0_3_0,
+  since: ({ send }) => versionFor(send, STATE_VERSION_0_3_0),
   isRateLimited: true,
   costUs: 2_000,
   prepare({ dueAtMs, ...message }) {
@@ -111,8 +112,8 @@ const scheduleMessage = write("scheduleMessage", {
   check: (command) => SEND.check(sendOf(command)),
   // Without the mentions, which another node may resolve otherwise.
   retryKey(command) {
-    const { roomId, body, replyToSeq, threadRootSeq, clientFileIds } = sendOf(command);
-    return [command.dueAtMs, roomId, body, replyToSeq, threadRootSeq, ...clientFileIds];
+    const { roomId, body, exact, replyToSeq, threadRootSeq, clientFileIds } = sendOf(command);
+    return [command.dueAtMs, roomId, body, replyToSeq, threadRootSeq, ...clientFileIds, exact];
   },
   apply: (context, account, command) =>
     schedule(context, account, command.dueAtMs, sendOf(command)),
@@ -146,20 +147,23 @@ const rescheduleLater = write("rescheduleLater", {
 });
 
 const editScheduled = write("editScheduled", {
-  since: STATE_VERSION_0_4_0,
+  since: (command) => versionFor(command, STATE_VERSION_0_4_0),
   isRateLimited: true,
   costUs: 2_000,
   // The mentions are filled in as those of a send are.
-  prepare: ({ id, body }) => ({ id, body, ...NO_MENTIONS }),
+  prepare: ({ id, body, exact }) => ({ id, body, exact, ...NO_MENTIONS }),
   normalise: (draft) => ({ ...draft, body: draft.body && validateBody(draft.body) }),
   check({ body, mentionIds }) {
     if (body !== "") checkBody(body);
     checkMentionIds(mentionIds);
   },
-  retryKey: ({ id, body }) => [id, body],
-  apply(context, account, { id, body, mentionIds, mentionsRoom }) {
+  retryKey: ({ id, body, exact }) => [id, body, exact || undefined],
+  apply(context, account, command) {
+    const { id, body, mentionIds, mentionsRoom } = command;
     const row = ownRow(context, account, id);
-    const send = { ...messageIn(row), body, mentionIds, mentionsRoom };
+    const before = messageIn(row);
+    const exact = isExactAfter(before, command) || undefined;
+    const send = { ...before, body, exact, mentionIds, mentionsRoom };
     if (send.clientFileIds.length === 0) checkBody(body);
     changeLater(context, row, { send: encode(SendCommand, send) });
   },
@@ -310,9 +314,14 @@ export function laterView(rows: Rows, row: LaterRow): LaterItem {
   const { id, dueAtMs, dueRevision, roomId, failure } = row;
   const send = row.send === null ? undefined : SendCommand.decode(row.send);
   return {
-    ...{ id, dueAtMs, dueRevision, roomId, failure },
+    id,
+    dueAtMs,
+    dueRevision,
+    roomId,
+    failure,
     isMessage: send !== undefined,
     text: send?.body ?? row.text,
+    exact: send?.exact,
     about: aboutOf(rows, row),
     threadRootSeq: send?.threadRootSeq ?? 0,
     fileNames: fileNamesOf(rows, row.accountId, send?.clientFileIds ?? []),

@@ -208,7 +208,13 @@ function placeView(
 ): Pick<ActivityItem, "roomId" | "threadRootSeq" | "root"> {
   const root = visibleMessage(asker, roomId, threadRootSeq);
   const isBlocked = root !== undefined && asker.blocked.includes(root.authorId);
-  const unsaid = { body: "", attachments: [], card: undefined, previews: undefined };
+  const unsaid = {
+    body: "",
+    exact: undefined,
+    attachments: [],
+    card: undefined,
+    previews: undefined,
+  };
   return { roomId, threadRootSeq, root: isBlocked ? { ...root, ...unsaid } : root };
 }
 

@@ -1,0 +1,18 @@
+// The flag that says how a body is read. Apply only stores it, since parsing needs Unicode's tables.
+import type { Message } from "@parley/protocol";
+import { STATE_VERSION_0_5_0 } from "../../state-version.ts";
+
+type Text = Pick<Message, "body" | "exact">;
+
+/** The state version that a command with this text needs. An older node would drop the flag. */
+export function versionFor(text: Pick<Text, "exact"> | undefined, otherwise: number): number {
+  return text?.exact ? STATE_VERSION_0_5_0 : otherwise;
+}
+
+/**
+ * A client that knows no flag shows every body by the ordinary rules, so those hold for what it
+ * writes. If it leaves the body as it is, as when it removes a file, the meaning stays too.
+ */
+export function isExactAfter(before: Text, edit: Text): boolean {
+  return edit.exact ?? (before.exact === true && before.body === edit.body);
+}

@@ -1,0 +1,18 @@
+// Programs of 0.4.0 drop the fields that say how a body is to be read.
+import { ParleyError, type Request, SINCE_0_5_0 } from "@parley/protocol";
+
+type Op = NonNullable<Request["op"]>;
+
+/** An older server would accept this request, and store a text that means something else. */
+export function refusalBeforeUpgrade(op: Op, stateVersion: number): ParleyError | undefined {
+  if (stateVersion >= SINCE_0_5_0) return undefined;
+  const texts = op.$case === "importMessages" ? op.value.messages : [op.value];
+  if (!texts.some(hasNewerForm)) return undefined;
+  const message = "This formatting works once all servers have been upgraded. Nothing was sent.";
+  return new ParleyError("NOT_YET_SUPPORTED", message, { subject: "message" });
+}
+
+function hasNewerForm(fields: object): boolean {
+  if ("exact" in fields && fields.exact) return true;
+  return "body" in fields && "format" in fields && Boolean(fields.format);
+}
