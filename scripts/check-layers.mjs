@@ -154,6 +154,7 @@ const LAYERS = {
     "emojibase-data",
     "frimousse",
     "highlight.js",
+    "htmlparser2",
     "image-size",
     "intl-messageformat",
     "lowlight",

@@ -1,0 +1,58 @@
+// Reads what is pasted. The clipboard's HTML gives the structure, and its plain text is the check:
+// a reading that lacks one of its words or lines is dropped.
+import { LIMITS } from "@parley/client/browser";
+import { parse, type Syntax } from "@parley/protocol/text";
+import { readCells, unquoteCells } from "./cells.ts";
+import { convert } from "./convert.ts";
+import { parseHtml } from "./html.ts";
+import { keepsText } from "./keeps-text.ts";
+import type { LeftOut } from "./left-out.ts";
+import { unwrapAddedText } from "./paragraphs.ts";
+
+export { type LeftOut, leftOutText } from "./left-out.ts";
+
+export interface Clipboard {
+  readonly html: string;
+  readonly text: string;
+}
+
+export interface Pasted {
+  /** Blocks. Words from within a line are one paragraph. */
+  readonly tree: Syntax[];
+  readonly leftOut: readonly LeftOut[];
+}
+
+/** Word follows each marker with a tab, which would make a table of the list. */
+const TABBED_MARKER = /^( *(?:\(?(?:[\d.]+|[a-z]|[ivx]+)[.)]|[-•·o§▪\p{Co}]))\t(?!.*\t)/gimu;
+
+export function readClipboard(clipboard: Clipboard): Pasted {
+  const { html } = clipboard;
+  const text = clipboard.text.replace(/\r\n?/g, "\n");
+  // No message can hold it, so it is not worth parsing.
+  if (text.length > LIMITS.bodyBytesMax)
+    return { tree: [{ kind: "p", children: [text] }], leftOut: html ? ["formatting"] : [] };
+  if (html === "") return { tree: readPlainText(text), leftOut: [] };
+  const root = parseHtml(html);
+  if (root === undefined) return { tree: readPlainText(text), leftOut: ["formatting"] };
+  const lost = new Set<LeftOut>();
+  for (const hasLabels of [false, true]) {
+    const { tree, leftOut } = convert(root, hasLabels);
+    if (keepsText(tree, text) || (/<t[dh]\b/i.test(html) && keepsText(tree, unquoteCells(text))))
+      return { tree: unwrapAddedText(tree), leftOut };
+    for (const one of leftOut) lost.add(one);
+    // Some browsers copy a page's address as a link with its title.
+    if (tree.some(isFormatted) && !/^https?:\S+$/.test(text)) lost.add("formatting");
+  }
+  return { tree: readPlainText(text), leftOut: [...lost] };
+}
+
+function readPlainText(text: string): Syntax[] {
+  const spaced = text.replace(TABBED_MARKER, "$1 ");
+  if (!spaced.includes("\t")) return parse(spaced);
+  const table = readCells(text);
+  return table ? [table] : parse(text);
+}
+
+function isFormatted(node: Syntax): boolean {
+  return typeof node !== "string" && (node.kind !== "p" || node.children.some(isFormatted));
+}

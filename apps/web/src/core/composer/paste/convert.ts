@@ -1,0 +1,263 @@
+// Turns a clipboard's HTML into a message's tree, and notes what a message can't hold.
+import type { Syntax } from "@parley/protocol/text";
+import {
+  childElements,
+  findDescendant,
+  type HtmlElement,
+  type HtmlNode,
+  textContent,
+} from "./html.ts";
+import type { LeftOut } from "./left-out.ts";
+import { findWordMarker, isCheckbox, isChecked, numberingOf, OpenLists } from "./lists.ts";
+import { Paragraphs } from "./paragraphs.ts";
+import { breakAround, inheritStyle, isHidden, isLabel, type TextStyle } from "./styles.ts";
+import { isBold, spanOf, tableRows, toCellContent, toGrid, toTable } from "./tables.ts";
+
+const LINK = /^(?:https?:\/\/|mailto:)\P{C}{1,2000}$/iu;
+const EMOJI = /^(?::[\w+-]+:|(?=.?\P{ASCII})[\p{Emoji}\p{EComp}]+)$/u;
+/** Raised text that reads the same on the line: 3rd, 1er, [2], ™. */
+const NO_POWER = /^(?:st|nd|rd|th|e|er|re|ère|ème|[ºª]|TM|\[.*|[^\p{L}\p{N}]*)$/u;
+/** Word has as many. */
+const LEVELS_MAX = 9;
+
+interface Conversion {
+  readonly hasLabels: boolean;
+  readonly leftOut: Set<LeftOut>;
+  /** Of the prose. A single colour says nothing. */
+  readonly colours: Set<string>;
+  /** Word's list markers that have become the lists' own. */
+  readonly markers: Set<HtmlElement>;
+}
+
+/** With `hasLabels`, the descriptions of pictures and the labels of controls count as text. */
+export function convert(
+  root: HtmlElement,
+  hasLabels: boolean,
+): { tree: Syntax[]; leftOut: LeftOut[] } {
+  const leftOut = new Set<LeftOut>();
+  const colours = new Set<string>();
+  const tree = toBlocks([root], {}, { hasLabels, leftOut, colours, markers: new Set() });
+  if (colours.size > 1) leftOut.add("colours");
+  const [only] = tree;
+  // A name that is copied from a code editor belongs in the sentence.
+  if (tree.length === 1 && typeof only === "object" && only.kind === "pre") {
+    if (only.language === "" && !only.children[0].includes("\n"))
+      tree[0] = { kind: "p", children: [{ kind: "code", children: only.children }] };
+  }
+  return { tree, leftOut: [...leftOut] };
+}
+
+function toBlocks(nodes: readonly HtmlNode[], style: TextStyle, conversion: Conversion): Syntax[] {
+  const container = new Container(conversion);
+  for (const node of nodes) container.add(node, style);
+  return container.text.endParagraph();
+}
+
+/** Whatever holds blocks: the whole paste, a quotation, a list item or a cell. */
+class Container {
+  readonly text = new Paragraphs();
+  readonly #lists = new OpenLists();
+  readonly #conversion: Conversion;
+
+  constructor(conversion: Conversion) {
+    this.#conversion = conversion;
+  }
+
+  add(node: HtmlNode, outer: TextStyle): void {
+    if (typeof node === "string") this.#addText(node, outer);
+    else if (this.#isShown(node)) this.#addElement(node, outer);
+  }
+
+  #isShown(element: HtmlElement): boolean {
+    const { hasLabels, markers } = this.#conversion;
+    const isControl = isLabel(element) && element.name !== "img" && !isCheckbox(element);
+    return !isHidden(element) && !markers.has(element) && (hasLabels || !isControl);
+  }
+
+  #addElement(element: HtmlElement, outer: TextStyle): void {
+    const { name, attributes } = element;
+    const { leftOut } = this.#conversion;
+    const style = this.#withSafeLink(inheritStyle(element, outer), outer);
+    const has = (child: string) => childElements(element).some((one) => one.name === child);
+    if (name === "math") leftOut.add("formulas");
+    // Smaller drawings are icons.
+    if (name === "svg" && Number.parseFloat(attributes.width ?? "") > 48) leftOut.add("pictures");
+    if (name === "br") this.text.breakLine();
+    else if (name === "hr") this.#addBlock({ kind: "hr", children: [] });
+    else if (name === "img") this.#addPicture(element, style);
+    else if (name === "input") this.#addInput(element, style);
+    else if (/^(?:video|audio|iframe|object|embed|canvas)$/.test(name)) leftOut.add("media");
+    else if (name === "blockquote") this.#addQuotation(element, style);
+    else if (name === "table" || has("tr")) this.#addTable(element, style);
+    else if (/^[ou]l$/.test(name) || has("li")) this.#addList(element, style, 1);
+    else if (isCodeBlock(element, style, outer)) this.#addCode(element);
+    else if (style.script && !outer.script) this.#addScript(element, style);
+    else if (!this.#addWordItem(element, style)) this.#addChildren(element, style);
+  }
+
+  #withSafeLink(style: TextStyle, outer: TextStyle): TextStyle {
+    const { url = "" } = style;
+    if (url === "" || url === outer.url) return style;
+    if (LINK.test(url)) return { ...style, url: url.replace(/\s/g, encodeURIComponent) };
+    if (!url.startsWith("#")) this.#conversion.leftOut.add("links");
+    return { ...style, url: undefined };
+  }
+
+  #addText(text: string, style: TextStyle): void {
+    this.text.write(text, style);
+    if (style.url || style.code || style.isHeading || text.trim() === "") return;
+    this.#conversion.colours.add([style.colour, style.background].join());
+    if (style.isUnderlined) this.#conversion.leftOut.add("underlining");
+  }
+
+  #addBlock(block: Syntax): void {
+    this.text.endParagraph().push(block);
+  }
+
+  #addChildren(element: HtmlElement, style: TextStyle): void {
+    const around = breakAround(element);
+    const end = () =>
+      around === "line" ? this.text.endLine() : around && this.text.endParagraph();
+    const hasLines = /^(?:flex|grid)$/.test(element.style.display ?? "");
+    end();
+    for (const child of element.children) {
+      this.add(child, style);
+      if (hasLines) this.text.endLine();
+    }
+    end();
+  }
+
+  #addPicture(picture: HtmlElement, style: TextStyle): void {
+    const { alt = "" } = picture.attributes;
+    // Google Docs draws the box of a task, whose item says whether it is done.
+    if (isCheckbox(picture)) return;
+    if (!EMOJI.test(alt)) this.#conversion.leftOut.add("pictures");
+    if (this.#conversion.hasLabels) this.text.write(alt, style);
+    else if (EMOJI.test(alt)) this.text.writeAdded(alt, style);
+  }
+
+  #addInput(input: HtmlElement, style: TextStyle): void {
+    const { type = "", value = "" } = input.attributes;
+    if (isCheckbox(input) || type === "radio")
+      this.text.write(isChecked(input) ? " ☑ " : " ☐ ", {});
+    else if (!/^(?:hidden|password)$/i.test(type)) this.text.write(` ${value} `, style);
+  }
+
+  /** On the line, 10⁶ would read as 106, and 101₂ as 1012. */
+  #addScript(element: HtmlElement, style: TextStyle): void {
+    const text = textContent(element).trim();
+    const isSuper = style.script === "super";
+    const needsSign = isSuper ? !NO_POWER.test(text) : /^\d\d/.test(this.text.lastCharacter + text);
+    const needsBrackets = needsSign && /.[\s+−*/-]/.test(text);
+    if (needsSign) this.text.writeAdded((isSuper ? "^" : "_") + (needsBrackets ? "(" : ""), style);
+    this.#addChildren(element, style);
+    if (needsBrackets) this.text.writeAdded(")", style);
+  }
+
+  #addQuotation(element: HtmlElement, style: TextStyle): void {
+    const children = toBlocks(element.children, style, this.#conversion);
+    if (children.length > 0) this.#addBlock({ kind: "blockquote", children });
+  }
+
+  #addCode(element: HtmlElement): void {
+    const pieces: string[] = [];
+    const endLine = () => pieces.at(-1)?.endsWith("\n") === false && pieces.push("\n");
+    const collect = (node: HtmlNode) => {
+      if (typeof node === "string") pieces.push(node.replaceAll("\u00a0", " "));
+      else if (node.name === "br") pieces.push("\n");
+      else if (node.name === "img") this.#conversion.leftOut.add("pictures");
+      else if (this.#isShown(node)) {
+        if (breakAround(node)) endLine();
+        node.children.forEach(collect);
+        if (breakAround(node)) endLine();
+      }
+    };
+    collect(element);
+    const code = pieces.join("").replace(/^\n+/, "").trimEnd();
+    const classes = [element, ...childElements(element)].map((one) => one.attributes.class);
+    const [, language = ""] = /\blang(?:uage)?-([\w+#-]{1,20})/.exec(classes.join()) ?? [];
+    if (code !== "") this.#addBlock({ kind: "pre", language, children: [code] });
+  }
+
+  #addList(list: HtmlElement, outer: TextStyle, level: number): void {
+    const step = "reversed" in list.attributes ? -1 : 1;
+    let value = toNumber(list.attributes.start) ?? (step > 0 ? 1 : childElements(list).length);
+    for (const child of list.children) {
+      if (typeof child === "string" || !/^(?:li|[ou]l)$/.test(child.name) || isHidden(child)) {
+        this.add(child, outer);
+        continue;
+      }
+      const style = inheritStyle(child, outer);
+      // Google Docs puts an inner list beside its item.
+      if (child.name !== "li") {
+        this.#addList(child, style, level + 1);
+        continue;
+      }
+      value = toNumber(child.attributes.value) ?? Math.max(value, 0);
+      const numbering = numberingOf(child) ?? numberingOf(list);
+      this.#lists.append(
+        this.text.endParagraph(),
+        // Word for the web makes a list of each item.
+        Math.min(toNumber(child.attributes["data-aria-level"]) ?? level, LEVELS_MAX),
+        list.name === "ol" ? { value, numbering } : {},
+        // Google Docs styles an item for the sake of its marker.
+        toBlocks(child.children, child.attributes["aria-level"] ? outer : style, this.#conversion),
+        isCheckbox(child) ? isChecked(child) : undefined,
+      );
+      value += step;
+    }
+  }
+
+  /** Word writes an item as a paragraph, with its marker as text. Returns whether this is one. */
+  #addWordItem(element: HtmlElement, style: TextStyle): boolean {
+    const level = toNumber(/\blevel(\d)/.exec(element.style["mso-list"] ?? "")?.[1]);
+    const written = level === undefined ? undefined : findWordMarker(element);
+    if (level === undefined || written === undefined) return false;
+    const text = textContent(written).trim();
+    const marker = this.#lists.readMarker(text, level);
+    this.#conversion.markers.add(written);
+    const nodes = marker ? element.children : [`${text} `, ...element.children];
+    const content = toBlocks(nodes, style, this.#conversion);
+    if (marker) this.#lists.append(this.text.endParagraph(), level, marker, content);
+    else for (const block of content) this.#addBlock(block);
+    return true;
+  }
+
+  #addTable(element: HtmlElement, style: TextStyle): void {
+    const { leftOut } = this.#conversion;
+    const rows = tableRows(element);
+    // Emails are laid out with tables.
+    const isLayout =
+      element.attributes.role === "presentation" ||
+      rows.flat().some((cell) => findDescendant(cell, ({ name }) => /^t(?:able|r)$/.test(name)));
+    const grid = isLayout ? undefined : toGrid(rows);
+    if (!isLayout && !grid) leftOut.add("formatting");
+    const cells = (grid ?? []).map((row) =>
+      row.map((cell) => toCellContent(toBlocks(cell ? [cell] : [], style, this.#conversion))),
+    );
+    const isHeading = (cell: Syntax[], at: number) =>
+      grid?.[0]?.[at]?.name === "th" || cell.every(isBold);
+    const table = toTable(cells, cells[0]?.every(isHeading) ?? false);
+    for (const child of element.children)
+      if (typeof child === "string" || !/^t(?:r|head|body|foot)$/.test(child.name))
+        this.add(child, style);
+    if (table === undefined) {
+      for (const cell of rows.flat()) this.add(cell, style);
+      return;
+    }
+    this.#addBlock(table);
+    if (rows.flat().some((cell) => spanOf(cell, "colspan") * spanOf(cell, "rowspan") > 1))
+      leftOut.add("mergedCells");
+  }
+}
+
+/** Code editors, and browsers for a part of a block, copy code with styles and without `pre`. */
+function isCodeBlock(element: HtmlElement, style: TextStyle, outer: TextStyle): boolean {
+  if (element.name === "pre") return true;
+  if (!style.code || !style.keepsSpaces || (outer.code && outer.keepsSpaces)) return false;
+  return element.name === "div" || textContent(element).includes("\n");
+}
+
+function toNumber(text = ""): number | undefined {
+  return /^\d{1,9}$/.test(text) ? Number(text) : undefined;
+}

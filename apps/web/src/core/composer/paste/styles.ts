@@ -1,0 +1,77 @@
+// How an element looks, by its tag and its style.
+import type { HtmlElement } from "./html.ts";
+
+/** What text inherits from the elements around it. */
+export interface TextStyle {
+  readonly url?: string | undefined;
+  readonly del?: boolean;
+  readonly strong?: boolean;
+  readonly em?: boolean;
+  readonly code?: boolean;
+  readonly isHeading?: boolean;
+  readonly isUnderlined?: boolean;
+  readonly keepsSpaces?: boolean;
+  readonly script?: "super" | "sub" | undefined;
+  readonly colour?: string | undefined;
+  readonly background?: string | undefined;
+}
+
+const PARAGRAPH = /^(?:p|h[1-6]|dl|figure|table|caption)$/;
+const LINE =
+  /^(?:div|section|article|header|footer|main|aside|nav|address|center|form|fieldset|legend|details|summary|figcaption|option|d[td]|li|t[rhd])$/;
+const MONOSPACE = /mono\b|monospace|courier|consolas|menlo|monaco/;
+const USUAL_COLOUR =
+  /^(?:black|white|windowtext|transparent|none|initial|inherit|#0+|#f+|rgba?\((0|255)(?:, ?\1)+\))$/;
+
+export function inheritStyle(
+  { name, attributes, style }: HtmlElement,
+  outer: TextStyle,
+): TextStyle {
+  const decoration = style["text-decoration-line"] ?? style["text-decoration"] ?? "";
+  const isHeading = outer.isHeading === true || /^h[1-6]$/.test(name);
+  const spaces = style["white-space-collapse"] ?? style["white-space"];
+  const align = style["vertical-align"];
+  const isSuper = name === "sup" || align === "super";
+  const isSub = name === "sub" || align === "sub";
+  // A style overrides the tag: Google Docs wraps everything in a `b` that is not bold.
+  const has = (value: string | undefined, pattern: RegExp, otherwise = false) =>
+    value === undefined || /^(?:inherit|var\()/.test(value) ? otherwise : pattern.test(value);
+  const isBold = /^(?:b|strong)$/.test(name) || outer.strong;
+  return {
+    url: name === "a" ? attributes.href?.trim() : outer.url,
+    del: outer.del || /^(?:s|del|strike)$/.test(name) || decoration.includes("line-through"),
+    strong: isHeading || has(style["font-weight"], /bold|^[6-9]\d\d/, isBold),
+    em: has(style["font-style"], /italic|oblique/, /^(?:i|em)$/.test(name) || outer.em),
+    code: /^(?:code|kbd|samp|tt)$/.test(name) || has(style["font-family"], MONOSPACE, outer.code),
+    isHeading,
+    isUnderlined: outer.isUnderlined || name === "u" || decoration.includes("underline"),
+    keepsSpaces: has(spaces, /^(?:pre|break-spaces)/, name === "textarea" || outer.keepsSpaces),
+    script: isSuper ? "super" : isSub ? "sub" : outer.script,
+    colour: unusualColour(style.color ?? attributes.color ?? outer.colour),
+    background:
+      unusualColour(style["background-color"] ?? style.background) ??
+      (name === "mark" ? "yellow" : outer.background),
+  };
+}
+
+function unusualColour(colour: string | undefined): string | undefined {
+  return USUAL_COLOUR.test(colour ?? "") ? undefined : colour;
+}
+
+/** What the element begins and ends, if it does not stand within a line. */
+export function breakAround({ name, style }: HtmlElement): "paragraph" | "line" | undefined {
+  if (PARAGRAPH.test(name)) return "paragraph";
+  if (style.display === undefined) return LINE.test(name) ? "line" : undefined;
+  return /^(?:inline|contents)/.test(style.display) ? undefined : "line";
+}
+
+export function isHidden({ name, attributes, style }: HtmlElement): boolean {
+  if (/^(?:script|style|template|noscript|title|xml|annotation|rp)$/.test(name)) return true;
+  return "hidden" in attributes || style.display === "none" || style.visibility === "hidden";
+}
+
+/** Text for screen readers, or on controls. Only some programs copy it into the plain text. */
+export function isLabel({ name, attributes, style }: HtmlElement): boolean {
+  if (name === "select" || style["user-select"] === "none") return true;
+  return /\b(?:sr-only|visually-hidden)\b/.test(attributes.class ?? "");
+}

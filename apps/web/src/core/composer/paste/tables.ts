@@ -1,0 +1,81 @@
+// Lays cells out in a grid.
+import type { Syntax } from "@parley/protocol/text";
+import { childElements, type HtmlElement } from "./html.ts";
+import { itemMarker } from "./lists.ts";
+import { isHidden } from "./styles.ts";
+
+/** As many as a message can show. */
+const COLUMNS_MAX = 64;
+const CELLS_MAX = 3_000;
+
+type Grid = (HtmlElement | undefined)[][];
+
+/** The cells of each row, with the style that the row gives them. */
+export function tableRows(table: HtmlElement): HtmlElement[][] {
+  const shownIn = (parent: HtmlElement) => childElements(parent).filter((one) => !isHidden(one));
+  return shownIn(table).flatMap((child) => {
+    if (child.name === "tr")
+      return [
+        shownIn(child).map((cell) => ({ ...cell, style: { ...child.style, ...cell.style } })),
+      ];
+    return /^t(?:head|body|foot)$/.test(child.name) ? tableRows(child) : [];
+  });
+}
+
+export function spanOf({ attributes }: HtmlElement, name: "colspan" | "rowspan"): number {
+  return Math.max(1, Number.parseInt(attributes[name] ?? "", 10) || 1);
+}
+
+/** A merged cell stands in its first place, and leaves the others empty. Undefined if too large. */
+export function toGrid(rows: readonly HtmlElement[][]): Grid | undefined {
+  /** For each column, the first row that no cell from above covers. */
+  const freeFrom: number[] = [];
+  const grid: Grid = [];
+  for (const [top, row] of rows.entries()) {
+    const line: Grid[number] = [];
+    let left = 0;
+    for (const cell of row) {
+      while ((freeFrom[left] ?? 0) > top) left += 1;
+      if (left >= COLUMNS_MAX) return undefined;
+      line[left] = cell;
+      const right = Math.min(left + spanOf(cell, "colspan"), COLUMNS_MAX);
+      for (; left < right; left += 1) freeFrom[left] = top + spanOf(cell, "rowspan");
+    }
+    grid.push(line);
+  }
+  const length = grid.reduce((most, line) => Math.max(most, line.length), 0);
+  if (length * grid.length > CELLS_MAX) return undefined;
+  return grid.map((line) => Array.from({ length }, (_, at) => line[at]));
+}
+
+/** Undefined unless a row has two filled cells. Indented text and numbered code have one. */
+export function toTable(rows: readonly Syntax[][][], hasHead: boolean): Syntax | undefined {
+  if (!rows.some((row) => row.filter((cell) => cell.length > 0).length > 1)) return undefined;
+  const toRow = (row: Syntax[][], kind: "th" | "td"): Syntax => ({
+    kind: "tr",
+    children: row.map((cell) => ({ kind, children: kind === "th" ? withoutBold(cell) : cell })),
+  });
+  const children = rows.map((row, at) => toRow(row, hasHead && at === 0 ? "th" : "td"));
+  const head: Syntax[] = hasHead ? [{ kind: "thead", children: children.splice(0, 1) }] : [];
+  return { kind: "table", children: [...head, { kind: "tbody", children }] };
+}
+
+export function isBold(node: Syntax): node is Exclude<Syntax, string> {
+  return typeof node !== "string" && node.kind === "strong";
+}
+
+function withoutBold(cell: Syntax[]): Syntax[] {
+  return cell.every(isBold) ? cell.flatMap((node) => node.children) : cell;
+}
+
+/** A cell holds no blocks, so each becomes a line. */
+export function toCellContent(blocks: readonly Syntax[], parent?: Syntax): Syntax[] {
+  const lines = blocks.map((block): Syntax[] => {
+    if (typeof block === "string") return [block];
+    if (block.kind === "p") return block.children;
+    if (block.kind === "pre") return [{ kind: "code", children: block.children }];
+    const inside = toCellContent(block.children, block);
+    return block.kind === "li" ? [`${itemMarker(block, parent)} `, ...inside] : inside;
+  });
+  return lines.flatMap((line, at) => (at === 0 ? line : ["\n", ...line]));
+}
