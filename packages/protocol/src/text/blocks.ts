@@ -1,7 +1,8 @@
 // Markdown by the rules of chat: each line says what it is, and any other line is shown as typed.
 // CommonMark parsers renumber lists, eat backslashes and turn indentation into code.
-import { DEPTH_MAX, type OnSpan, parseInline, type Syntax } from "./inline.ts";
+import { type OnSpan, parseInline } from "./inline.ts";
 import { isLanguage } from "./languages.ts";
+import { DEPTH_MAX, isTooIntricate, LINE_END, type Syntax } from "./tree.ts";
 
 type Lines = readonly string[];
 /** Is told where things stand, by line. Each line of `text` is the end of a source line. */
@@ -40,51 +41,14 @@ const HEADING = /^(?:#{2,6} |# (?!\p{Ll}))(?=\S)/u;
 /** Longer numbers are years. */
 const ITEM = /^( {0,3}(?:[-*]|(0|[1-9]\d{0,2})\.) )(?:\[([ xX])\] )?(?= *[^\s*]|\*+[^\s*])/;
 
-/** Every reader has to lay a message out. Beyond these, it is shown as typed (P11). */
-const ELEMENTS_MAX = 3_000;
-const COLUMNS_MAX = 64;
-/** As in the SDK's `splitLines`. */
-export const LINE_END = /\r\n|[\n-\r\u0085\u2028\u2029]/;
-
-const NOT_PROSE = ["a", "code", "pre", "blockquote"];
-
-export function parse(text: string): Syntax[] {
-  const lines = text.split(LINE_END);
-  const blocks = blocksOf(lines, TOP);
-  return weightOf(blocks) <= ELEMENTS_MAX ? blocks : [{ kind: "p", children: [lines.join("\n")] }];
+/** Reads the lines of a text that has no `exact` flag. */
+export function readTyped(lines: Lines): Syntax[] {
+  return blocksOf(lines, TOP);
 }
 
 /** Returns whether readers see the text formatted, which one that is too intricate is not. */
 export function observe(text: string, observer: Observer): boolean {
-  return weightOf(blocksOf(text.split(LINE_END), { ...TOP, observer })) <= ELEMENTS_MAX;
-}
-
-/** What the author says in their own words, in pieces: no code, quotations or links. */
-export function proseOf(text: string): string[] {
-  const pieces: string[] = [];
-  const collect = (node: Syntax) => {
-    if (typeof node === "string") pieces.push(node);
-    else if (!NOT_PROSE.includes(node.kind)) node.children.forEach(collect);
-  };
-  blocksOf(text.split(LINE_END), TOP).forEach(collect);
-  return pieces;
-}
-
-/** Where the text's links lead, in their order. Code has none. */
-export function linksIn(text: string): string[] {
-  const urlsOf = (node: Syntax): string[] =>
-    typeof node === "string" ? [] : node.kind === "a" ? [node.url] : node.children.flatMap(urlsOf);
-  return parse(text).flatMap(urlsOf);
-}
-
-function weightOf(nodes: readonly (Syntax | string)[]): number {
-  let weight = 0;
-  for (const node of nodes) {
-    if (typeof node === "string") continue;
-    if (node.kind === "tr" && node.children.length > COLUMNS_MAX) return Number.POSITIVE_INFINITY;
-    weight += 1 + weightOf(node.children);
-  }
-  return weight;
+  return !isTooIntricate(blocksOf(text.split(LINE_END), { ...TOP, observer }));
 }
 
 function blocksOf(lines: Lines, place: Place): Syntax[] {
@@ -115,7 +79,7 @@ function blocksOf(lines: Lines, place: Place): Syntax[] {
 }
 
 /** The first line from `at` on that does not belong. */
-function endOf(lines: Lines, at: number, belongs: (line: string) => boolean): number {
+export function endOf(lines: Lines, at: number, belongs: (line: string) => boolean): number {
   let end = at;
   while (end < lines.length && belongs(lines[end] ?? "")) end += 1;
   return end;
@@ -235,19 +199,4 @@ export function isCodeOpen(text: string): boolean {
     else if (line.trimEnd().endsWith(fence)) fence = undefined;
   }
   return fence?.[0] === "`";
-}
-
-/** The text on one line, without formatting. */
-export function lineOf(text: string): string {
-  return (parse(text).map(textOf).join("").trim() || text.trim()).replace(/\s+/g, " ");
-}
-
-function textOf(node: Syntax): string {
-  if (typeof node === "string") return node;
-  const text = node.children.map(textOf).join("");
-  if (node.kind === "li" && node.value !== undefined) return `${node.value}. ${text}`;
-  // Without their marks, these would pass for what the author says.
-  if (node.kind === "del") return `~${text}~`;
-  if (node.kind === "blockquote" && text.trim() !== "") return `“${text.trim()}” `;
-  return ["p", "pre", "th", "td"].includes(node.kind) ? `${text} ` : text;
 }

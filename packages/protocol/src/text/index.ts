@@ -1,10 +1,16 @@
 // What a message's text means. Servers find mentions with the parser that clients draw it with.
-export { isCodeOpen, lineOf, linksIn, parse, proseOf } from "./blocks.ts";
+export { isCodeOpen } from "./blocks.ts";
 export { NOTICE_PREFIX } from "./bot-notice.ts";
 export { escapeFormulas, toCsvLine } from "./csv.ts";
-export { parseInline, type Syntax, UNSPACED } from "./inline.ts";
+export { directionOf } from "./direction.ts";
+export { parseInline, UNSPACED } from "./inline.ts";
 export { hasMentionSign } from "./mention-sign.ts";
 export * from "./mentions.ts";
 export * from "./names.ts";
+export { normalize } from "./normalize.ts";
+export { formatNumber, type Numbering } from "./numbering.ts";
 export { type Format, formatsIn } from "./outline.ts";
+export { lineOf, linksIn, type MessageText, parse, plainTextOf, proseOf } from "./read.ts";
 export { findRoom, ROOM_SIGN, roomKeyOf } from "./room-names.ts";
+export { childrenOf, DEPTH_MAX, isLinkUrl, isTooIntricate, type Syntax, textIn } from "./tree.ts";
+export { write } from "./write.ts";

@@ -1,19 +1,6 @@
 // Formatting within a line. Marks count only in pairs around whole words, so sums, paths and
 // emoticons stay as typed. Servers run this on outside input, so its time must stay linear (P11).
-
-type Wrapper = "p" | "strong" | "em" | "del" | "code" | "blockquote" | "ul" | "ol" | "hr" | "span";
-type TablePart = "table" | "thead" | "tbody" | "tr" | "th" | "td";
-
-/** Each kind is named after the element that shows it. */
-export type Syntax =
-  | string
-  | { kind: Wrapper | TablePart; children: Syntax[] }
-  | { kind: "a"; children: Syntax[]; url: string }
-  | { kind: "li"; children: Syntax[]; value: number | undefined; isDone: boolean | undefined }
-  | { kind: "pre"; children: [string]; language: string };
-
-/** Deeper nesting is shown as typed. */
-export const DEPTH_MAX = 12;
+import { DEPTH_MAX, joined, type Syntax, type Wrapper } from "./tree.ts";
 
 /** Scripts in which no space sets a word apart from what follows. */
 export const UNSPACED =
@@ -205,13 +192,4 @@ function isPhrase(text: string, marks: string): boolean {
   const endsInBrackets = /(?<!:['-]?)\(/.test(text.slice(text.lastIndexOf(")") + 1));
   if (marks.length === 1 && (endsInBrackets || text.includes("\n"))) return false;
   return /[\p{L}\p{N}\p{So}]/u.test(text) && !/^[./].*[./]$/.test(text);
-}
-
-function joined(nodes: readonly Syntax[]): Syntax[] {
-  const all: Syntax[] = [];
-  for (const node of nodes) {
-    if (typeof node === "string" && typeof all.at(-1) === "string") all.push(all.pop() + node);
-    else if (node !== "") all.push(node);
-  }
-  return all;
 }

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { proseOf } from "./blocks.ts";
+import { proseOf } from "./index.ts";
 import { beginsWithName, namedIn } from "./mentions.ts";
 
 const ACCOUNTS = ["ann", "ann.lee", "bob", "all", "room", "王", "王明", "strasse"];
@@ -71,14 +71,15 @@ test("whatever a text holds, forwarding it calls nobody, and a comment below it 
   fc.assert(property, { seed: 35, numRuns: 1_000 });
 });
 
-test("P11: the work grows with the text, and not with its square", () => {
+test.each([false, true])("P11: the work does not grow with the square (exact: %s)", (exact) => {
   const microseconds = (text: string, times: number) => {
     const before = process.threadCpuUsage();
-    for (let round = 0; round < times; round += 1) proseOf(text);
+    for (let round = 0; round < times; round += 1) proseOf({ body: text, exact });
     const { user, system } = process.threadCpuUsage(before);
     return user + system;
   };
   const known = ["~~~a\n", "www.a北", "a_", "*_", "- ", "\n- - a", "[[]", "<http://a", "\\*a "];
+  if (exact) known.push("[](/r/1", "](/r/1\\(", "\\``` ", "**_~~[", "|a", "i. a\n");
   for (const unit of [...known, ...fc.sample(texts(4), { seed: 35, numRuns: 15 })]) {
     // A square would make this ratio 32. Caches and garbage collection alone can make it 3.
     const isLinear = () =>

@@ -1,8 +1,8 @@
 // Whom a text names. Servers ask this to count mentions, and the page to highlight them.
-import { proseOf } from "./blocks.ts";
 import { UNSPACED } from "./inline.ts";
 import { hasMentionSign } from "./mention-sign.ts";
 import { foldName } from "./names.ts";
+import { type MessageText, proseOf } from "./read.ts";
 
 /** `@room` always calls everybody. The others do unless an account has that name. */
 export const ROOM_WORDS: readonly string[] = ["room", "here", "channel", "all", "everyone"];
@@ -103,11 +103,14 @@ export interface Named<Person> {
 }
 
 /** Whom the author's own prose names. It takes linear time. */
-export function namedIn<Person>(body: string, find: FindPerson<Person>): Named<Person> {
+export function namedIn<Person>(
+  text: MessageText | string,
+  find: FindPerson<Person>,
+): Named<Person> {
   const named = { people: [] as Person[], isRoom: false };
   let [namings, lookups] = [0, 0];
   const bounded = (key: string) => (lookups++ < LOOKUPS_MAX ? find(key) : undefined);
-  for (const { word } of namingsIn(proseOf(body).filter(hasMentionSign).join("\n"))) {
+  for (const { word } of namingsIn(proseOf(text).filter(hasMentionSign).join("\n"))) {
     const found = whoIs(word, bounded);
     if (lookups > LOOKUPS_MAX) break;
     if (found?.person !== undefined) named.people.push(found.person);

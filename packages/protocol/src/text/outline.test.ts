@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
-import { parse } from "./blocks.ts";
-import type { Syntax } from "./inline.ts";
+import type { Syntax } from "./index.ts";
+import { parse } from "./index.ts";
 import { formatsIn } from "./outline.ts";
 
 const SHOWN = ["strong", "em", "del", "code", "a", "pre", "blockquote"];

@@ -1,7 +1,8 @@
 // Where the formats of a text stand in its source, for an editor. It is the readers' parser that
 // finds them, so the two can't disagree.
-import { LINE_END, observe } from "./blocks.ts";
+import { observe } from "./blocks.ts";
 import { moved, type Span } from "./inline.ts";
+import { LINE_END } from "./tree.ts";
 
 export interface Format extends Omit<Span, "kind"> {
   readonly kind: Span["kind"] | "pre" | "table";

@@ -1,0 +1,75 @@
+// Reads a message's text in either form. A bare string counts as a text without the flag.
+import { readTyped } from "./blocks.ts";
+import { readExact } from "./exact-blocks.ts";
+import { formatNumber, type Numbering } from "./numbering.ts";
+import { isTooIntricate, LINE_END, numberingOf, type Syntax, textIn } from "./tree.ts";
+
+export interface MessageText {
+  readonly body: string;
+  /** The body follows the exact form's grammar, instead of the rules for typed text. */
+  readonly exact?: boolean | undefined;
+}
+
+const NOT_PROSE = ["a", "code", "pre", "blockquote"];
+
+const bodyOf = (text: MessageText | string): string =>
+  typeof text === "string" ? text : text.body;
+
+function blocksOf(text: MessageText | string): Syntax[] {
+  const lines = bodyOf(text).split(LINE_END);
+  return typeof text !== "string" && text.exact ? readExact(lines) : readTyped(lines);
+}
+
+/** The tree that readers see. Any text has one, and reading takes linear time (P11). */
+export function parse(text: MessageText | string): Syntax[] {
+  const blocks = blocksOf(text);
+  if (!isTooIntricate(blocks)) return blocks;
+  return [{ kind: "p", children: [bodyOf(text).split(LINE_END).join("\n")] }];
+}
+
+/** What the author says in their own words, in pieces: no code, quotations or links. */
+export function proseOf(text: MessageText | string): string[] {
+  const pieces: string[] = [];
+  const collect = (node: Syntax) => {
+    if (typeof node === "string") pieces.push(node);
+    else if (!NOT_PROSE.includes(node.kind)) node.children.forEach(collect);
+  };
+  blocksOf(text).forEach(collect);
+  return pieces;
+}
+
+/** Where the text's links lead, in their order. Code has none. */
+export function linksIn(text: MessageText | string): string[] {
+  const urlsOf = (node: Syntax): string[] =>
+    typeof node === "string" ? [] : node.kind === "a" ? [node.url] : node.children.flatMap(urlsOf);
+  return parse(text).flatMap(urlsOf);
+}
+
+/** The words and lines, without marks or the markers of lists. Tabs separate a row's cells. */
+export function plainTextOf(text: MessageText | string): string {
+  const linesOf = (node: Syntax): string[] => {
+    if (typeof node === "string" || node.kind === "p" || node.kind === "pre") return [textIn(node)];
+    if (node.kind === "tr") return [node.children.map(textIn).join("\t")];
+    return node.children.flatMap(linesOf);
+  };
+  return parse(text).flatMap(linesOf).join("\n");
+}
+
+/** The text on one line, without formatting. */
+export function lineOf(text: MessageText | string): string {
+  const line = parse(text)
+    .map((node) => summaryOf(node))
+    .join("");
+  return (line.trim() || bodyOf(text).trim()).replace(/\s+/g, " ");
+}
+
+function summaryOf(node: Syntax, numbering?: Numbering): string {
+  if (typeof node === "string") return node;
+  const text = node.children.map((child) => summaryOf(child, numberingOf(node))).join("");
+  if (node.kind === "li" && node.value !== undefined)
+    return `${formatNumber(node.value, numbering)}. ${text}`;
+  // Without their marks, these would pass for what the author says.
+  if (node.kind === "del") return `~${text}~`;
+  if (node.kind === "blockquote" && text.trim() !== "") return `“${text.trim()}” `;
+  return ["p", "pre", "th", "td"].includes(node.kind) ? `${text} ` : text;
+}
