@@ -1,0 +1,151 @@
+// Turns the tokens of markdown-it into a message's tree.
+import MarkdownIt, { type Options, type Token } from "markdown-it";
+import { LIMITS } from "../generated/limits.ts";
+import { parseInline } from "../text/inline.ts";
+import { normalize } from "../text/normalize.ts";
+import { DEPTH_MAX, isLinkUrl, isTooIntricate, type Syntax, textIn } from "../text/tree.ts";
+
+/** Entities and padded tables make a source longer than its message. */
+const CHARACTERS_MAX = 2 * LIMITS.bodyBytesMax;
+/** A list takes two levels. The parser drops what lies deeper. */
+const NESTING_MAX = 2 * DEPTH_MAX + 4;
+const SCANNED_LINES_MAX = 200_000;
+const CHECKBOX = /^\[([ xX])\](?:\s|$)/;
+const SAME_NAMES = [
+  "p",
+  "strong",
+  "em",
+  "blockquote",
+  "ul",
+  "hr",
+  "table",
+  "tbody",
+  "tr",
+  "th",
+  "td",
+] as const;
+
+const parser = new MarkdownIt({ linkify: true, maxNesting: NESTING_MAX } as Options);
+// The first would take `README.md` for an address. The second would hide what was escaped.
+parser.core.ruler.disable(["linkify", "text_join"]);
+parser.validateLink = isLinkUrl;
+parser.normalizeLink = (url) => url;
+parser.normalizeLinkText = (text) => text;
+// An address that is found and then refused would be searched again from each place within it.
+parser.linkify.add("ftp:", null);
+// Each quotation may scan all lines after it, which adds up to quadratic time.
+parser.block.ruler.before("blockquote", "scan_limit", (state, line, endLine) => {
+  const start = (state.bMarks[line] ?? 0) + (state.tShift[line] ?? 0);
+  if (state.src[start] === ">") state.env.scannedLines += endLine - line;
+  if (state.env.scannedLines <= SCANNED_LINES_MAX) return false;
+  state.line = endLine;
+  return true;
+});
+
+/** A token with those between it and its closing one. */
+interface Branch {
+  readonly token: Token;
+  readonly branches: Branch[];
+}
+
+/**
+ * A normalized tree. Line breaks stay, a heading is bold, a picture is a link, and HTML is text,
+ * except for `<br>`. A source that is too long, deep or intricate is all text (P11).
+ */
+export function fromCommonMark(text: string): Syntax[] {
+  const root = parseBranches(text);
+  const tree = root && normalize(root.flatMap((branch) => toNodes(branch, false)));
+  // As text, a name in its code would call somebody.
+  return tree && !isTooIntricate(tree) ? tree : normalize([{ kind: "span", children: [text] }]);
+}
+
+/** Undefined beyond the limits. References can repeat a long address, and rows are filled up. */
+function parseBranches(text: string): Branch[] | undefined {
+  if (text.length > CHARACTERS_MAX) return undefined;
+  const work = { scannedLines: 0 };
+  const tokens = parser.parse(text, work);
+  if (work.scannedLines > SCANNED_LINES_MAX || tokens.length > CHARACTERS_MAX) return undefined;
+  const open: Branch[][] = [[]];
+  let urlCharacters = 0;
+  for (const token of tokens.flatMap((one) => (one.type === "inline" && one.children) || one)) {
+    const branch: Branch = { token, branches: [] };
+    if (token.nesting === -1) open.pop();
+    else open.at(-1)?.push(branch);
+    if (token.nesting === 1) open.push(branch.branches);
+    urlCharacters += urlOf(token).length;
+    if (open.length > NESTING_MAX || urlCharacters > CHARACTERS_MAX) return undefined;
+  }
+  return open[0];
+}
+
+const urlOf = (token: Token): string => token.attrGet("href") ?? token.attrGet("src") ?? "";
+
+function toNodes({ token, branches }: Branch, isInLink: boolean): Syntax | Syntax[] {
+  const { content } = token;
+  const isDone = token.tag === "li" ? takeCheckbox(branches) : undefined;
+  const children = branches.flatMap((branch) => toNodes(branch, isInLink || token.tag === "a"));
+  switch (token.type) {
+    case "text": {
+      const text = content.replace(/<br ?\/?>/gi, "\n");
+      return isInLink ? text : text.split(/(\s+)/).flatMap(linkAddress);
+    }
+    case "text_special":
+      return { kind: "span", children: [content] };
+    case "softbreak":
+    case "hardbreak":
+      return "\n";
+    case "code_inline":
+      return { kind: "code", children: [content] };
+    case "fence":
+    case "code_block": {
+      const [language = ""] = token.info.trim().split(/\s/);
+      return { kind: "pre", language, children: [content.replace(/\n$/, "")] };
+    }
+    case "s_open":
+      return { kind: "del", children };
+    case "heading_open":
+      return { kind: "p", children: [{ kind: "strong", children }] };
+    case "image": {
+      const label =
+        token.children?.map((one) => (one.tag === "br" ? " " : one.content)).join("") ||
+        urlOf(token);
+      return isInLink ? label : { kind: "a", url: urlOf(token), children: [label] };
+    }
+    case "link_open":
+      return {
+        kind: "a",
+        url: urlOf(token),
+        children: children.length > 0 ? children : [urlOf(token)],
+      };
+    case "list_item_open":
+      return { kind: "li", value: undefined, isDone, children };
+    case "ordered_list_open": {
+      const [first] = children;
+      if (typeof first === "object" && first.kind === "li")
+        first.value = Number(token.attrGet("start") ?? 1);
+      return { kind: "ol", children };
+    }
+    case "thead_open":
+      // An empty head is the only way to write a table without one.
+      return children.map(textIn).join("") === "" ? [] : { kind: "thead", children };
+    default: {
+      const kind = SAME_NAMES.find((name) => name === token.tag);
+      return kind ? { kind, children } : content;
+    }
+  }
+}
+
+/** Removes the checkbox that an item begins with, and returns whether it is ticked. */
+function takeCheckbox([paragraph]: readonly Branch[]): boolean | undefined {
+  const first = paragraph?.token.tag === "p" ? paragraph.branches[0]?.token : undefined;
+  const found = first?.type === "text" && CHECKBOX.exec(first.content);
+  if (!found) return undefined;
+  first.content = first.content.slice(found[0].length);
+  return found[1] !== " ";
+}
+
+/** The parser links only addresses that have a scheme. */
+function linkAddress(word: string): Syntax[] {
+  const nodes = /www\.|.@/i.test(word) ? parseInline(word) : [word];
+  return nodes.map(textIn).join("") === word ? nodes : [word];
+}
