@@ -177,7 +177,7 @@ export class World {
     return sendCommand(
       { roomId, body, ...parts, ...more },
       actor,
-      mentionsIn(body, this.accessCache),
+      mentionsIn({ body }, this.accessCache),
     );
   }
 

@@ -34,6 +34,7 @@ export {
   CredentialProof,
   type Dependency,
   type Draft,
+  type DraftFile,
   defaultLevel,
   type Ephemeral,
   type Event,

@@ -46,7 +46,11 @@ test("the main entry reaches nothing that is specific to Node", () => {
     seen.add(name);
     for (const from of importsOf(name)) {
       if (from.startsWith(".")) queue.push(join(dirname(name), from));
-      else expect(from, `imported by ${name}`).toBe("@parley/protocol");
+      else
+        expect(from, `imported by ${name}`).toBeOneOf([
+          "@parley/protocol",
+          "@parley/protocol/text",
+        ]);
     }
   }
   expect(seen.size).toBeGreaterThan(10);

@@ -7,7 +7,9 @@ import {
   type CardPart,
   CardPartKind,
   type CardSpan,
+  type Message,
 } from "./generated/parley/v1/types.ts";
+import type { MessageText } from "./text/read.ts";
 
 const ELLIPSIS = "…";
 /** The label of a menu of actions, which keeps no choice. */
@@ -56,10 +58,21 @@ export function choiceIn(menu: CardButton, chosen: readonly string[]): CardChoic
 
 /** Only links, code blocks and quotations keep their Markdown. */
 export function textOfCard(card: Card): string {
-  return partsOf(card)
+  return textOfParts(partsOf(card));
+}
+
+function textOfParts(parts: readonly CardPart[]): string {
+  return parts
     .map(textOfPart)
     .filter((text) => text.trim() !== "")
     .join("\n");
+}
+
+/** What a summary is made from. There a button's label would pass for something that was said. */
+export function withoutButtons(message: Pick<Message, "body" | "exact" | "card">): MessageText {
+  const parts = message.card ? partsOf(message.card) : [];
+  const said = parts.filter(({ kind }) => kind !== CardPartKind.CARD_PART_KIND_BUTTONS);
+  return said.length === parts.length ? message : { body: textOfParts(said) || message.body };
 }
 
 function textOfPart({ kind, spans, rows, buttons }: CardPart): string {

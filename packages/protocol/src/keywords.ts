@@ -1,5 +1,7 @@
 // Keywords match whole words, in any case and script. This needs Unicode's tables, so apply must
 // not use it.
+import type { MessageText } from "./text/read.ts";
+import { searchedTextOf } from "./text/searched.ts";
 
 /** Scripts without spaces, and Korean with its attached endings. A word may end at any letter. */
 const UNSPACED = String.raw`[\p{sc=Han}\p{sc=Hira}\p{sc=Kana}ー\p{sc=Hang}\p{sc=Thai}\p{sc=Laoo}\p{sc=Khmr}\p{sc=Mymr}]`;
@@ -14,8 +16,7 @@ interface Words {
   readonly tokens: ReadonlySet<string>;
 }
 
-interface Said extends Words {
-  readonly text: string;
+interface Said extends Words, MessageText {
   /** Whether it has a keyword, by that keyword's `line`. Many people have the same ones. */
   readonly answers: Map<string, boolean>;
 }
@@ -47,11 +48,13 @@ function wordsOf(text: string): Words {
   return { line: ` ${tokens.join(" ")} `, tokens: new Set(tokens) };
 }
 
-export function hasKeyword(text: string, keywords: readonly string[]): boolean {
+export function hasKeyword({ body, exact }: MessageText, keywords: readonly string[]): boolean {
   if (keywords.length === 0) return false;
   const wanted = known.get(keywords) ?? keywords.map(wordsOf).filter(({ tokens }) => tokens.size);
   known.set(keywords, wanted);
-  if (last?.text !== text) last = { ...wordsOf(text), text, answers: new Map() };
+  if (last?.body !== body || last.exact !== exact) {
+    last = { ...wordsOf(searchedTextOf({ body, exact })), body, exact, answers: new Map() };
+  }
   const said = last;
   return wanted.some(({ line, tokens }) => {
     if (![...tokens].every((one) => said.tokens.has(one))) return false;

@@ -85,7 +85,10 @@ test.each([
   ["parley", "Par\u00adley™", "parleys"],
   ["🔥", "on fire🔥", "on fire"],
 ])("the keyword %s is in %j, and not in %j", (keyword, yes, no) => {
-  expect([hasKeyword(yes, [keyword]), hasKeyword(no, [keyword])]).toEqual([true, false]);
+  expect([hasKeyword({ body: yes }, [keyword]), hasKeyword({ body: no }, [keyword])]).toEqual([
+    true,
+    false,
+  ]);
 });
 
 test("one letter is too short, unless it is a word", () => {
@@ -106,7 +109,7 @@ test("any text is its own keyword, between any others", () => {
   for (let round = 0; round < 2_000; round += 1) {
     const keyword = text();
     const body = `${text()} ${keyword} ${text()}`;
-    expect(hasKeyword(body, [keyword]), body).toBe(keywordKey(keyword) !== "");
+    expect(hasKeyword({ body }, [keyword]), body).toBe(keywordKey(keyword) !== "");
   }
 });
 
@@ -156,8 +159,13 @@ test.each([
 test("a text is searched once for a keyword, however many people have it (P11)", () => {
   const text = `${"down ".repeat(3_000)}server`;
   using includes = vi.spyOn(String.prototype, "includes");
-  const answers = Array.from({ length: 100 }, () => hasKeyword(text, ["server down"]));
+  const answers = Array.from({ length: 100 }, () => hasKeyword({ body: text }, ["server down"]));
   expect(includes.mock.calls.length).toBe(1);
   expect(answers).not.toContain(true);
-  expect(hasKeyword("server down", ["server down"])).toBe(true);
+  expect(hasKeyword({ body: "server down" }, ["server down"])).toBe(true);
+});
+
+test("a keyword is found in the words that readers see", () => {
+  const found = [true, false].map((exact) => hasKeyword({ body: "**to**day", exact }, ["today"]));
+  expect(found).toEqual([true, false]);
 });

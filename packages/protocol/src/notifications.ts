@@ -108,7 +108,7 @@ export function whyTold(occasion: Occasion, recipient: Recipient): WhyTold | und
 function reasonFor(occasion: Occasion, recipient: Recipient): WhyTold | undefined {
   const { accountId, level } = recipient;
   if (occasion.kind === "added") return level < LEVELS.mentions ? "added" : undefined;
-  const { deleted, mentions, mentionsRoom, threadRootSeq, body } = occasion.message;
+  const { deleted, mentions, mentionsRoom, threadRootSeq } = occasion.message;
   if (deleted || occasion.message.imported) return undefined;
   // The reply itself has told its followers, among them those whom it names.
   if (isRoomCopy(occasion.message) && recipient.follows(occasion.message.replyToSeq))
@@ -120,6 +120,6 @@ function reasonFor(occasion: Occasion, recipient: Recipient): WhyTold | undefine
   if (level === LEVELS.mentions) return undefined;
   if (isHeard && recipient.isDirect) return "direct";
   if (occasion.quotedId === accountId || (isHeard && threadRootSeq > 0)) return "answer";
-  if (hasKeyword(body, recipient.settings.keywords)) return "keyword";
+  if (hasKeyword(occasion.message, recipient.settings.keywords)) return "keyword";
   return isHeard && level === LEVELS.all ? "all" : undefined;
 }

@@ -9,11 +9,11 @@ import type { Caller } from "./connection.ts";
  */
 export async function unreachedBy(
   caller: Caller,
-  { roomId, body }: Pick<Message, "roomId" | "body">,
+  { roomId, body, exact }: Pick<Message, "roomId" | "body" | "exact">,
   howToAdd?: (username: string) => string,
 ): Promise<string[]> {
   if (!/[@＠]/.test(body)) return [];
-  const missed = await caller.call("checkMentions", { roomId, body }).catch(() => undefined);
+  const missed = await caller.call("checkMentions", { roomId, body, exact }).catch(() => undefined);
   if (missed === undefined) return [];
   const lines = [
     ...missed.outsiders.map(({ username }) =>

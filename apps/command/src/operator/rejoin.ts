@@ -6,6 +6,7 @@ import { reasonOf } from "@parley/platform/errors";
 import { writePrivately } from "@parley/platform/files";
 import { givenPath } from "@parley/platform/paths";
 import { BootstrapRecord, ParleyError, type Verdict } from "@parley/protocol";
+import { typedFormOf } from "@parley/protocol/text";
 import type { Lost, LostMessage } from "@parley/store/rejoin";
 import { withGuest } from "../connect/connection.ts";
 import { asOperator } from "../connect/kinds.ts";
@@ -129,9 +130,11 @@ function save(path: string, { messages, operations }: Lost, verdict: Verdict): n
 }
 
 /** A text's later lines are indented, so that none can pass for a message of its own. */
-function textOf({ sentAtMs, room, isDirect, author, body, files }: LostMessage): string {
+function textOf({ sentAtMs, room, isDirect, author, body, exact, files }: LostMessage): string {
   const time = new Date(sentAtMs).toISOString().slice(0, 19).replace("T", " ");
-  const lines = [body, ...files.map((name) => `(file: ${name})`)].filter((line) => line !== "");
+  const lines = [typedFormOf({ body, exact }), ...files.map((name) => `(file: ${name})`)].filter(
+    (line) => line !== "",
+  );
   const text = printable(
     `${time} UTC  ${isDirect ? "@" : "#"}${room}  ${author}: ${lines.join("\n")}`,
   );

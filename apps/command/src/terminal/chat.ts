@@ -7,6 +7,7 @@ import {
   ParleyError,
   QUORUM_PATIENCE_MS,
   type SendOptions,
+  type SentText,
   SINCE_0_3_0,
   type SubscriptionItem,
   TEXT_COMMANDS,
@@ -204,7 +205,7 @@ export class Chat {
   }
 
   /** Reports a message that the outbox refuses. `WaitingSends` reports later failures. */
-  #send(text: string, options: SendOptions = {}, roomId = this.open.require().id) {
+  #send(text: SentText, options: SendOptions = {}, roomId = this.open.require().id) {
     const queued = this.client.enqueue(roomId, text, options);
     queued.stored.catch((cause: unknown) => {
       const hint = this.#options.isPlain ? "" : "  (press ↑ to edit it)";

@@ -1,5 +1,5 @@
 // What a running chat offers to slash commands and to its other parts. Each picks what it needs.
-import type { Ephemerals, ParleyClient, SendOptions } from "@parley/client";
+import type { Ephemerals, ParleyClient, SendOptions, SentText } from "@parley/client";
 import type { TlsOptions } from "@parley/client/grpc";
 import type { Message } from "@parley/protocol";
 import type { Bell } from "./bell.ts";
@@ -26,7 +26,7 @@ export interface ChatParts {
   readonly named: (message: Message) => Message;
   /** Sends to the open room, or to `roomId`, and tells the user if that fails. */
   readonly send: (
-    text: string,
+    text: SentText,
     options?: SendOptions,
     roomId?: number,
   ) => ReturnType<ParleyClient["enqueue"]>;

@@ -1,6 +1,7 @@
 // The quotes of the open room. A reply waits for its quote, so that wait has a bound.
 import { type ParleyClient, Quotes } from "@parley/client";
 import type { Message } from "@parley/protocol";
+import { typedFormOf } from "@parley/protocol/text";
 import { printable } from "../text/format.ts";
 import { truncate } from "./screen/wrap.ts";
 
@@ -12,7 +13,7 @@ const QUOTE_COLUMNS = 40;
 /** The first words of the message that another one answers. */
 export function quoteText(quoted: Message | undefined): string {
   if (quoted === undefined) return "";
-  const [line = ""] = printable(quoted.body).trim().split("\n");
+  const [line = ""] = printable(typedFormOf(quoted)).trim().split("\n");
   const words = quoted.deleted ? "(deleted)" : truncate(line, QUOTE_COLUMNS);
   return ` ${printable(quoted.author)}: ${words}`;
 }

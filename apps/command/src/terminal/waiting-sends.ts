@@ -1,6 +1,7 @@
 // Reports the user's own messages that are slow to commit, fail, or mention people in vain.
 import type { Message, OutboxChange, OutboxItem } from "@parley/client";
 import { pc } from "@parley/platform/colours";
+import { typedFormOf } from "@parley/protocol/text";
 import { unreachedBy } from "../connect/unreached.ts";
 import { printable } from "../text/format.ts";
 import type { ChatParts } from "./parts.ts";
@@ -19,7 +20,7 @@ export class WaitingSends {
   }
 
   take(change: OutboxChange): void {
-    const { clientMessageId: id, withdrawal, body } = change.item;
+    const { clientMessageId: id, withdrawal } = change.item;
     this.#cancel(id);
     if (change.kind === "queued") {
       const timer = setTimeout(() => this.#show(change.item), SHOWN_AFTER_MS);
@@ -27,7 +28,10 @@ export class WaitingSends {
     } else if (change.kind === "failed") {
       this.#shown.delete(id);
       const what = withdrawal === undefined ? "Not sent" : "Not deleted";
-      this.#parts.out.warn(`${what}: ${change.error.message}`, `  (${printable(body)})`);
+      this.#parts.out.warn(
+        `${what}: ${change.error.message}`,
+        `  (${printable(typedFormOf(change.item))})`,
+      );
     } else if (change.kind === "removed") this.#shown.delete(id);
     else if (change.kind === "committed") void this.#tellUnreached(change.result.message);
   }
@@ -51,13 +55,14 @@ export class WaitingSends {
       out.note(roomId === open.id ? line : `[${printable(book.title(roomId))}] ${line}`);
   }
 
-  #show({ clientMessageId, roomId, body }: OutboxItem): void {
+  #show(item: OutboxItem): void {
+    const { clientMessageId, roomId } = item;
     const { book, open, client, out } = this.#parts;
     this.#shown.add(clientMessageId);
     const where = book.get(roomId) && roomId !== open.id ? ` to ${book.title(roomId)}` : "";
     const refusal = client.whyUnsent(clientMessageId);
     const why = refusal === undefined ? "" : ` (${refusal.message})`;
-    out.print(pc.dim(`      waiting to send${where}${why}: ${printable(body)}`));
+    out.print(pc.dim(`      waiting to send${where}${why}: ${printable(typedFormOf(item))}`));
   }
 
   #cancel(clientMessageId: string): void {

@@ -2,6 +2,7 @@
 import type { When } from "@parley/client/when";
 import { pc } from "@parley/platform/colours";
 import { type LaterItem, ParleyError } from "@parley/protocol";
+import { typedFormOf } from "@parley/protocol/text";
 import { clockTime, dayName, printable, shortTime } from "./format.ts";
 import { messageLine } from "./messages.ts";
 
@@ -73,13 +74,13 @@ export function certainDueOf(when: When): Due {
 
 /** `room`: its title, if that is known. */
 export function laterLine(item: LaterItem, room: string | undefined): string {
-  const { id, dueAtMs, text, about, fileNames, threadRootSeq } = item;
+  const { id, dueAtMs, text, exact, about, fileNames, threadRootSeq } = item;
   const thread = threadRootSeq > 0 ? ` thread #${threadRootSeq}` : "";
   const place = item.roomId !== 0 && pc.dim(`[${printable(room ?? "?")}${thread}]`);
   const isGone = !item.isMessage && item.roomId !== 0 && about === undefined;
   const words = [
     place,
-    printable(text).replaceAll("\n", "\n    "),
+    printable(typedFormOf({ body: text, exact })).replaceAll("\n", "\n    "),
     ...fileNames.map((name) => `📎 ${printable(name)}`),
     about && messageLine(about),
     isGone && pc.dim("(the message was deleted, or you left its room)"),

@@ -8,10 +8,10 @@ const colours = picocolors.createColors(true);
 test("marks become styles, except in code and without colours", () => {
   const { bold, italic, strikethrough, cyan } = colours;
   const text = "**two** _or_ ~three~ by `**ra**`, 2 ** 3\n```\n**kept**\n```";
-  expect(markdownText(text, colours)).toBe(
+  expect(markdownText({ body: text }, colours)).toBe(
     `${bold("two")} ${italic("or")} ${strikethrough("three")} by ${cyan("**ra**")}, 2 ** 3\n  ${cyan("**kept**")}`,
   );
-  expect(markdownText(text, picocolors.createColors(false))).toBe(text);
+  expect(markdownText({ body: text }, picocolors.createColors(false))).toBe(text);
 });
 
 test.each([
@@ -24,5 +24,11 @@ test.each([
     "\nwho     │ n\nAnnabel │ 1\n太郎    │ 2",
   ],
 ])("%j is laid out as %j", (text, shown) => {
-  expect(stripVTControlCharacters(markdownText(text, colours))).toBe(shown);
+  expect(stripVTControlCharacters(markdownText({ body: text }, colours))).toBe(shown);
+});
+
+test("an exact text shows its numbering, and never its escapes", () => {
+  const text = { body: "b) **to**day \\*a\\*", exact: true };
+  expect(stripVTControlCharacters(markdownText(text, colours))).toBe("b. today *a*");
+  expect(markdownText(text, picocolors.createColors(false))).toBe("b) **to**day *a*");
 });

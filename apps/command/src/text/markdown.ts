@@ -2,7 +2,14 @@
 
 import { stripVTControlCharacters } from "node:util";
 import { pc } from "@parley/platform/colours";
-import { parse, type Syntax } from "@parley/protocol/text";
+import {
+  formatNumber,
+  type MessageText,
+  type Numbering,
+  parse,
+  type Syntax,
+  typedFormOf,
+} from "@parley/protocol/text";
 import { graphemes } from "./graphemes.ts";
 
 type Colours = typeof pc;
@@ -14,8 +21,8 @@ const PADDED_MAX = 40;
 const WIDE = /[\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Hang}\p{Emoji_Presentation}]/u;
 
 /** Without colours the marks stay, because nothing else would show what they mean. */
-export function markdownText(text: string, colours: Colours = pc): string {
-  if (!colours.isColorSupported) return text;
+export function markdownText(text: MessageText, colours: Colours = pc): string {
+  if (!colours.isColorSupported) return typedFormOf(text);
   const blocks = parse(text);
   const [first] = blocks;
   const shown = blocksText(blocks, colours);
@@ -28,7 +35,7 @@ function blocksText(blocks: readonly Syntax[], colours: Colours): string {
   return blocks.map((block) => textOf(block, colours)).join("\n");
 }
 
-function textOf(node: Syntax, colours: Colours): string {
+function textOf(node: Syntax, colours: Colours, numbering?: Numbering): string {
   if (typeof node === "string") return node;
   const { bold, italic, strikethrough, cyan, dim } = colours;
   const inline = () => node.children.map((child) => textOf(child, colours)).join("");
@@ -51,10 +58,11 @@ function textOf(node: Syntax, colours: Colours): string {
     case "blockquote":
       return eachLine(blocksText(node.children, colours), (line) => dim("> ") + line);
     case "ul":
-    case "ol":
       return blocksText(node.children, colours);
+    case "ol":
+      return node.children.map((item) => textOf(item, colours, node.numbering)).join("\n");
     case "li":
-      return itemText(node, colours);
+      return itemText(node, colours, numbering);
     case "table":
       return tableText(node, colours);
     default:
@@ -68,10 +76,14 @@ function linkText(label: string, url: string, { dim }: Colours): string {
   return isShown || url.startsWith("/") ? label : `${label} ${dim(`<${url}>`)}`;
 }
 
-function itemText(item: Extract<Syntax, { kind: "li" }>, colours: Colours): string {
+function itemText(
+  item: Extract<Syntax, { kind: "li" }>,
+  colours: Colours,
+  numbering?: Numbering,
+): string {
   const { value, isDone, children } = item;
   const box = isDone === undefined ? "" : `[${isDone ? "x" : " "}] `;
-  const marker = value === undefined ? "• " : `${value}. `;
+  const marker = value === undefined ? "• " : `${formatNumber(value, numbering)}. `;
   const text = blocksText(children, colours).replaceAll("\n", `\n${" ".repeat(marker.length)}`);
   return marker + box + text;
 }
@@ -82,7 +94,7 @@ const elementsIn = ({ children }: Element): Element[] =>
 function tableText(table: Element, colours: Colours): string {
   const rows = elementsIn(table)
     .flatMap(elementsIn)
-    .map(({ children }) => children.map((cell) => textOf(cell, colours)));
+    .map(({ children }) => children.map((cell) => textOf(cell, colours).replaceAll("\n", " ")));
   const widths: number[] = [];
   for (const row of rows)
     for (const [at, cell] of row.entries())

@@ -16,8 +16,12 @@ export function authorText(authorId: number, author: string): string {
 }
 
 /** What a message says, or an ephemeral one. */
-export function contentText({ body, card }: Pick<Message, "body" | "card">): string {
-  const text = card === undefined ? markdownText(printable(body)) : cardText(card);
+export function contentText({
+  body,
+  exact,
+  card,
+}: Pick<Message, "body" | "exact" | "card">): string {
+  const text = card === undefined ? markdownText({ body: printable(body), exact }) : cardText(card);
   return text.replaceAll("\n", `\n${" ".repeat(BODY_INDENT)}`);
 }
 

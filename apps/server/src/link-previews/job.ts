@@ -49,7 +49,7 @@ export function linkPreviewsJob(networks: Allowance["networks"]): JobFactory {
 async function attempt(host: ChatJobHost, pages: Pages, task: Task): Promise<Attempt | undefined> {
   const message = await host.ask(linkingMessage, { id: task.revision });
   const fits = (url: string) => Buffer.byteLength(url) <= LIMITS.linkPreviewUrlBytesMax;
-  const urls = [...new Set(linksIn(message?.body ?? ""))]
+  const urls = [...new Set(linksIn(message ?? { body: "" }))]
     .filter((url) => /^https?:/i.test(url) && fits(url))
     .slice(0, LIMITS.linkPreviewsMax)
     .filter((url) => !message?.done.includes(url));

@@ -4,7 +4,8 @@
 import type { Missed } from "@parley/chat/notifications";
 import { cut } from "@parley/chat/text";
 import type { Language } from "@parley/languages";
-import { lineOf } from "@parley/protocol/text";
+import { withoutButtons } from "@parley/protocol/cards";
+import { cutTree, directionOf, lineOf, parse } from "@parley/protocol/text";
 import { attributesOf, type TextKey, textIn } from "./texts.ts";
 
 export interface Letter {
@@ -15,7 +16,14 @@ export interface Letter {
 }
 
 /** A paragraph, a button, or with `quote` a linked heading over somebody's words. */
-type Part = string | { readonly label: string; readonly url: string; readonly quote?: string };
+type Part =
+  | string
+  | {
+      readonly label: string;
+      readonly url: string;
+      readonly quote?: string;
+      readonly direction?: string | undefined;
+    };
 
 const DIGEST_MESSAGES_MAX = 20;
 const QUOTE_BYTES_MAX = 600;
@@ -69,13 +77,15 @@ export function digest(
 ): Letter {
   const t = wordsFor(reader);
   const shown = missed.slice(-DIGEST_MESSAGES_MAX).map(({ author, room, message }) => {
-    const { roomId, seq, threadRootSeq, body, attachments } = message;
-    const words = lineOf(body) || attachments.map(({ name }) => name).join(", ");
+    const { roomId, seq, threadRootSeq, attachments } = message;
+    const text = withoutButtons(message);
+    const words = lineOf(text) || attachments.map(({ name }) => name).join(", ");
     const quote = cut(words, QUOTE_BYTES_MAX);
     return {
       label: room ? t("mail.inRoom", { author, room }) : author,
       url: `${origin}/r/${roomId}/${seq}${threadRootSeq ? `?thread=${threadRootSeq}` : ""}`,
       quote: quote === words ? quote : `${quote}…`,
+      direction: directionOf(cutTree(parse(text), quote.length)),
     };
   });
   const parts = [...shown, { label: t("mail.open"), url: `${origin}/activity` }];
@@ -97,12 +107,14 @@ function asHtml(part: Part): string {
   const link = (style: string) =>
     `<a href="${escaped(part.url)}" style="${style}">${escaped(part.label)}</a>`;
   if (part.quote === undefined) return `<p>${link(BUTTON_STYLE)}</p>`;
-  return `<p dir="auto">${link("font-weight:600")}<br>${escaped(part.quote)}</p>`;
+  const quote = `<span dir="${part.direction ?? "auto"}">${escaped(part.quote)}</span>`;
+  return `<p dir="auto">${link("font-weight:600")}<br>${quote}</p>`;
 }
 
 function asText(part: Part): string {
   if (typeof part === "string") return part;
-  return [`${part.label}:`, part.quote && `> ${part.quote}`, part.url].filter(Boolean).join("\n");
+  const quote = part.direction === "rtl" ? `\u2067${part.quote}\u2069` : part.quote;
+  return [`${part.label}:`, quote && `> ${quote}`, part.url].filter(Boolean).join("\n");
 }
 
 export function written({ language, subject, parts, unsubscribeUrl: url }: Letter) {

@@ -1,6 +1,6 @@
-import { LIMITS } from "@parley/client/browser";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { type ArrivedFile, arrivedStore } from "./arrived.ts";
+import { placesOfFiles } from "./local-storage.ts";
 
 /** Like local storage, its keys are its own properties. */
 class StubStorage {
@@ -55,10 +55,8 @@ test("the lists that released pages kept for each tab are part of it", () => {
   expect(ids()).toEqual(["a", "c"]);
 });
 
-test("each is offered for its own day, and then forgotten", () => {
-  tab().add(file("old", Date.now() - 25 * HOUR_MS));
-  tab().add(file("new", Date.now() - 20 * HOUR_MS));
-  expect(ids()).toEqual(["new"]);
-  expect(Object.keys(localStorage)).toHaveLength(1);
-  expect(LIMITS.unsentFileTtlMs).toBe(24 * HOUR_MS);
+test("a draft that has only files is found, however old they are", () => {
+  arrivedStore("me", 7, 3).add(file("old", Date.now() - 25 * HOUR_MS));
+  expect(arrivedStore("me", 7, 3).load()).toHaveLength(1);
+  expect(placesOfFiles("me")).toEqual([{ roomId: 7, threadRootSeq: 3 }]);
 });

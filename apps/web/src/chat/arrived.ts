@@ -1,18 +1,21 @@
 // A draft's uploaded files, which all tabs share like its text. Each has a key of its own, so that
 // two tabs can add at once. The value is a list, because pages up to 0.2.0 kept one list per tab.
-import { LIMITS, type OutboxFile } from "@parley/client/browser";
+import type { OutboxFile } from "@parley/client/browser";
 import {
   draftKey,
   keptKeys,
   keptValue,
   onKeptElsewhere,
   roomsOfDrafts,
+  savedDraft,
   write,
 } from "./local-storage.ts";
 
 export interface ArrivedFile extends OutboxFile {
   /** When the upload began. Servers drop unsent files a day later. */
   readonly atMs: number;
+  /** Its message waits for other files, so it is no part of the draft on other devices. */
+  readonly isSent?: boolean;
 }
 
 export interface ArrivedStore {
@@ -20,29 +23,27 @@ export interface ArrivedStore {
   load(): readonly ArrivedFile[];
   add(file: ArrivedFile): void;
   remove(clientFileId: string): void;
-  /** Calls `listener` when another tab changes them. Returns how to stop it. */
+  /** Calls `listener` when another tab or device changes them. Returns how to stop it. */
   watch(listener: () => void): () => void;
 }
 
 export function arrivedStore(scope: string, roomId: number, threadRootSeq: number): ArrivedStore {
-  const prefix = `${draftKey(scope, roomId, threadRootSeq)}:files:`;
-  const save = (key: string, files: readonly ArrivedFile[]) =>
+  const draft = savedDraft(scope, roomId, threadRootSeq);
+  const prefix = `${draft.key}:files:`;
+  const save = (key: string, files: readonly ArrivedFile[]) => {
     write(key, files.length === 0 ? undefined : JSON.stringify(files));
-  const freshAt = (key: string) => {
-    const files = freshFiles(keptValue(key));
-    if (files.length === 0) save(key, files);
-    return files;
+    draft.edited();
   };
   return {
     load() {
-      const files = keptKeys(prefix).flatMap(freshAt);
+      const files = keptKeys(prefix).flatMap(filesAt);
       const byId = new Map(files.map((file) => [file.clientFileId, file]));
       return [...byId.values()].sort((one, other) => one.atMs - other.atMs);
     },
     add: (file) => save(prefix + file.clientFileId, [file]),
     remove(id) {
       for (const key of keptKeys(prefix)) {
-        const files = freshAt(key);
+        const files = filesAt(key);
         const others = files.filter(({ clientFileId }) => clientFileId !== id);
         if (others.length < files.length) save(key, others);
       }
@@ -56,12 +57,12 @@ export function keptFiles(scope: string): readonly ArrivedFile[] {
   return roomsOfDrafts(scope)
     .flatMap((roomId) => keptKeys(`${draftKey(scope, roomId, 0)}:`))
     .filter((key) => key.includes(":files:"))
-    .flatMap((key) => freshFiles(keptValue(key)));
+    .flatMap(filesAt);
 }
 
-function freshFiles(kept: unknown): readonly ArrivedFile[] {
-  const isFresh = ({ atMs }: ArrivedFile) => Date.now() - atMs < LIMITS.unsentFileTtlMs;
-  return Array.isArray(kept) ? kept.filter(isFile).filter(isFresh) : [];
+function filesAt(key: string): readonly ArrivedFile[] {
+  const kept = keptValue(key);
+  return Array.isArray(kept) ? kept.filter(isFile) : [];
 }
 
 function isFile(value: unknown): value is ArrivedFile {

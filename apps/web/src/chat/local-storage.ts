@@ -1,6 +1,7 @@
 // The session, node addresses and drafts, in local storage. If that is blocked or full, they stay
 // in memory and `keeping` reports it.
 import { type Draft, type DraftPlace, ObservableValue } from "@parley/client/browser";
+import { joinTexts, type MessageText, typedFormOf } from "@parley/protocol/text";
 import { Store } from "./store.ts";
 
 export interface SavedSignIn {
@@ -161,19 +162,18 @@ export const editedDraft = new ObservableValue({ roomId: 0, threadRootSeq: 0, co
  */
 export function savedDraft(scope: string, roomId: number, threadRootSeq: number) {
   const key = draftKey(scope, roomId, threadRootSeq);
-  const textAt = (at: string) => ({
-    // A field holds no CR, and sending removes only what it finds there.
-    get: () => (read(at) ?? "").replace(/\r\n?/g, "\n"),
-    set: (text: string) => write(at, text || undefined),
-  });
   const edited = () =>
     editedDraft.set({ roomId, threadRootSeq, count: editedDraft.getSnapshot().count + 1 });
-  const { get } = textAt(key);
-  const set = (text: string) => {
-    textAt(key).set(text);
+  const get = () => readText(key);
+  const set = (text: MessageText) => {
+    writeText(key, text);
     edited();
   };
-  const prepend = (text: string) => set([text, get()].filter(Boolean).join("\n\n"));
+  const prepend = (text: MessageText) => set(joinTexts(text, get()));
+  const aside = {
+    get: () => readText(`${key}:aside`).body,
+    set: (body: string) => writeText(`${key}:aside`, { body }),
+  };
   const replyTo = {
     get: () => Number(/^\d{1,15}$/.exec(read(`${key}:reply`) ?? "") ?? 0),
     set: (seq: number) => {
@@ -185,10 +185,29 @@ export function savedDraft(scope: string, roomId: number, threadRootSeq: number)
     get: () => baseAt(key),
     set: (draft: Draft | undefined) => write(baseKey(key), draft && JSON.stringify(draft)),
   };
-  return { key, get, set, prepend, replyTo, base, aside: textAt(`${key}:aside`) };
+  return { key, get, set, prepend, edited, replyTo, base, aside };
 }
 
 const baseKey = (draftKey: string) => BASE + draftKey.slice(DRAFT.length);
+
+/**
+ * It repeats an exact body. A tab of 0.4.0 changes only the body, which is then an ordinary one, as
+ * that tab shows it. Among the drafts' own keys, that tab would take this for another draft.
+ */
+const exactKey = (key: string) => `${baseKey(key)}:exact`;
+
+/** `key` is that of a draft, or begins with it. */
+export function readText(key: string): MessageText {
+  const body = read(key) ?? "";
+  // A field holds no CR, and sending removes only what it finds there.
+  return { body: body.replace(/\r\n?/g, "\n"), exact: read(exactKey(key)) === body };
+}
+
+export function writeText(key: string, { body, exact }: MessageText): void {
+  const repeated = exact && body !== "" ? body : undefined;
+  if (read(exactKey(key)) !== repeated) write(exactKey(key), repeated);
+  write(key, body || undefined);
+}
 
 function baseAt(draftKey: string): Draft | undefined {
   const value = keptValue(baseKey(draftKey)) as Draft | null | undefined;
@@ -222,13 +241,20 @@ export function roomsOfDrafts(scope: string): readonly number[] {
 export const placesOfDrafts = (scope: string): DraftPlace[] => placesAt(`${DRAFT}${scope}:`);
 export const placesOfBases = (scope: string): DraftPlace[] => placesAt(`${BASE}${scope}:`);
 
-function placesAt(prefix: string): DraftPlace[] {
-  return keptKeys(prefix)
-    .toSorted()
-    .flatMap((key) => {
-      const [, room, thread = 0] = /^(\d+)(?::(\d+))?$/.exec(key.slice(prefix.length)) ?? [];
-      return room ? { roomId: Number(room), threadRootSeq: Number(thread) } : [];
-    });
+/** Once for each file. */
+export function placesOfFiles(scope: string): DraftPlace[] {
+  const prefix = `${DRAFT}${scope}:`;
+  return placesAt(
+    prefix,
+    keptKeys(prefix).flatMap((key) => /^.*?(?=:files:)/.exec(key) ?? []),
+  );
+}
+
+function placesAt(prefix: string, keys = keptKeys(prefix)): DraftPlace[] {
+  return keys.toSorted().flatMap((key) => {
+    const [, room, thread = 0] = /^(\d+)(?::(\d+))?$/.exec(key.slice(prefix.length)) ?? [];
+    return room ? { roomId: Number(room), threadRootSeq: Number(thread) } : [];
+  });
 }
 
 /** Changes only when a key appears or goes, so that typing does not wake the sidebar. */
@@ -265,7 +291,7 @@ export function draftsOfOthers(scope: string): readonly string[] {
 function textsAt(keys: readonly string[]): readonly string[] {
   return keys
     .filter((key) => !/:files:|:reply$/.test(key) && read(key) !== baseAt(key)?.text)
-    .map((key) => read(key) ?? "");
+    .map((key) => typedFormOf(readText(key)));
 }
 
 /** Deletes those drafts and their files. */

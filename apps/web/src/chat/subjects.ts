@@ -1,9 +1,9 @@
 // Unsaved edits. They survive switching rooms.
 import type { Message } from "@parley/client/browser";
+import { type MessageText, typedFormOf } from "@parley/protocol/text";
 
 /** Unsaved changes to a message. */
-export interface Edit {
-  readonly body: string;
+export interface Edit extends MessageText {
   readonly removedFileIds: readonly number[];
   /** The version that they started from. */
   readonly version: number;
@@ -17,11 +17,11 @@ export class Subjects {
     return this.#edits.get(roomId)?.get(seq);
   }
 
-  setEdit({ roomId, seq, body }: Message, edit: Edit | undefined): void {
+  setEdit({ roomId, seq, body, exact }: Message, edit: Edit | undefined): void {
     const room = this.#edits.get(roomId) ?? new Map<number, Edit>();
     this.#edits.set(roomId, room);
-    if (edit === undefined || (edit.body === body && edit.removedFileIds.length === 0))
-      room.delete(seq);
+    const hasSameText = edit?.body === body && !edit.exact === !exact;
+    if (edit === undefined || (hasSameText && edit.removedFileIds.length === 0)) room.delete(seq);
     else room.set(seq, edit);
   }
 
@@ -31,6 +31,6 @@ export class Subjects {
 
   /** The texts of all unsaved edits. */
   get edits(): readonly string[] {
-    return [...this.#edits.values()].flatMap((room) => [...room.values()].map(({ body }) => body));
+    return [...this.#edits.values()].flatMap((room) => [...room.values()].map(typedFormOf));
   }
 }

@@ -40,7 +40,7 @@ function server(refuse: () => ParleyError | undefined = () => undefined) {
   const texts = {
     keep() {},
     forget() {},
-    takeBack: (_: string, text: string) => takenBack.push(text),
+    takeBack: (_: string, text: { body: string }) => takenBack.push(text.body),
   };
   /** As a page that is loaded now sees them. */
   const load = () => new Uploads({ call } as unknown as ParleyClient, store, texts);
@@ -172,7 +172,7 @@ test("files go in messages of eight, and the rest returns to the draft if one is
   await expect.poll(ready).toHaveLength(8);
   expect(asked).toHaveLength(8);
   const posted: string[] = [];
-  uploads.send("holiday", async (files, isFirst) => {
+  uploads.send({ body: "holiday" }, async (files, isFirst) => {
     posted.push(`${isFirst} ${files.map(({ name }) => name)}`);
     return { committed: isFirst ? Promise.resolve() : Promise.reject(new Error("refused")) };
   });
@@ -187,7 +187,7 @@ test("waiting messages keep their own files and their order, and one that can't 
   const posted: string[] = [];
   for (const text of ["first", "lost", "last"]) {
     uploads.add([new File(["a"], `${text}.txt`)]);
-    uploads.send(text, async (files) => {
+    uploads.send({ body: text }, async (files) => {
       if (text === "lost") throw new Error("the storage is full");
       posted.push(`${text} ${files.map(({ name }) => name)}`);
       return { committed: Promise.resolve() };

@@ -8,6 +8,7 @@ import {
   type ParleyClient,
   ParleyError,
 } from "@parley/client/browser";
+import type { MessageText } from "@parley/protocol/text";
 import type { ArrivedFile, ArrivedStore } from "./arrived.ts";
 import { isHopeless, onComeback } from "./network.ts";
 import { Store } from "./store.ts";
@@ -42,14 +43,14 @@ type Post = (
 export interface WaitingMessage {
   readonly id: string;
   /** Empty once its first files are sent. */
-  readonly text: string;
+  readonly text: MessageText;
   readonly isBegun: boolean;
   readonly post: Post;
 }
 
 export const DRAFT_FILES_MAX = 100;
 const BATCH = LIMITS.filesPerMessageMax;
-const BEGUN = { text: "", isBegun: true };
+const BEGUN = { text: { body: "" }, isBegun: true };
 
 export class Uploads extends Store {
   readonly #client: ParleyClient;
@@ -66,6 +67,8 @@ export class Uploads extends Store {
     this.#texts = texts;
     this.#client = client;
     this.#store = store;
+    // Like the texts that waited, their files return to the draft.
+    for (const file of store.load()) if (file.isSent) store.add({ ...file, isSent: false });
     this.#follow();
     this.onClose.push(
       store.watch(() => this.#follow()),
@@ -76,7 +79,7 @@ export class Uploads extends Store {
     );
   }
 
-  /** Takes over what other tabs have added and removed. */
+  /** Takes over what other tabs and devices have added and removed. */
   #follow(): void {
     const stored = this.#store.load();
     const ids = new Set(stored.map(({ clientFileId }) => clientFileId));
@@ -85,9 +88,12 @@ export class Uploads extends Store {
       .filter(({ clientFileId }) => !kept.some(({ id }) => id === clientFileId))
       // Files picked here take priority.
       .slice(0, DRAFT_FILES_MAX - kept.length)
-      .map(({ atMs, ...file }) => {
+      .map(({ atMs, isSent: _, ...file }) => {
         const { clientFileId: id, name, size } = file;
-        return { id, name, size, done: size, atMs, file, failure: undefined, isStarted: true };
+        // It stays in sight, or its text would be sent without it.
+        const isExpired = Date.now() - atMs >= LIMITS.unsentFileTtlMs;
+        const failure = isExpired ? new ParleyError("FILE_NOT_FOUND", "it has expired") : undefined;
+        return { id, name, size, done: size, atMs, file, failure, isStarted: true };
       });
     this.#set([...kept, ...added].sort((one, other) => one.atMs - other.atMs));
   }
@@ -162,7 +168,7 @@ export class Uploads extends Store {
   }
 
   /** Sends the draft's files once they are there, in as many messages as it takes. */
-  send(text: string, post: Post): void {
+  send(text: MessageText, post: Post): void {
     const message = { id: newSecret(), text, isBegun: false, post };
     this.#texts.keep(message.id, text);
     this.#waiting = [...this.#waiting, message];
@@ -171,7 +177,7 @@ export class Uploads extends Store {
 
   /** Its text and its files go back to the draft. */
   takeBack({ id }: WaitingMessage): void {
-    this.#texts.takeBack(id, this.#waiting.find((one) => one.id === id)?.text ?? "");
+    this.#texts.takeBack(id, this.#waiting.find((one) => one.id === id)?.text ?? BEGUN.text);
     this.#waiting = this.#waiting.filter((one) => one.id !== id);
     this.#move(id, undefined);
   }
@@ -183,6 +189,7 @@ export class Uploads extends Store {
   }
 
   #move(from: string | undefined, messageId: string | undefined): void {
+    for (const one of this.#uploads) if (one.messageId === from) this.#keep({ ...one, messageId });
     this.#set(this.#uploads.map((one) => (one.messageId === from ? { ...one, messageId } : one)));
   }
 
@@ -191,7 +198,7 @@ export class Uploads extends Store {
     const { id, text, isBegun } = message;
     this.#isCommitting = true;
     try {
-      const isEmpty = files.length === 0 && text.trim() === "";
+      const isEmpty = files.length === 0 && text.body.trim() === "";
       const sending = isEmpty ? undefined : await message.post(files, !isBegun);
       this.#texts.forget(id, text);
       const rest = this.of(message).length > files.length ? { ...message, ...BEGUN } : [];
@@ -246,11 +253,15 @@ export class Uploads extends Store {
         onProgress: ({ done, size }) => this.#change(id, { done, size }),
       });
       const upload = this.#uploads.find((one) => one.id === id);
-      if (upload) this.#store.add({ ...file, atMs: upload.atMs });
+      if (upload) this.#keep({ ...upload, file });
       this.#change(id, { file });
     } catch (failure) {
       this.#change(id, { failure });
     }
+  }
+
+  #keep({ file, atMs, messageId }: Upload): void {
+    if (file) this.#store.add({ ...file, atMs, isSent: messageId !== undefined });
   }
 
   #change(id: string, change: Partial<Upload>): void {
@@ -267,6 +278,6 @@ export class Uploads extends Store {
 }
 
 /** Files that were picked together keep their order in other tabs, and over a reload. */
-function inOrder(atMs: number, at: number): number {
+export function inOrder(atMs: number, at: number): number {
   return atMs + at / DRAFT_FILES_MAX;
 }

@@ -183,6 +183,7 @@ export interface DraftedMessage {
   readonly threadRootSeq: number;
   readonly replyToSeq: number;
   readonly body: string;
+  readonly exact?: boolean | undefined;
   readonly clientFileIds: string[];
 }
 

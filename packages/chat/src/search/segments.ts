@@ -4,6 +4,7 @@
 // take too long, the segment is dropped, and built again between batches. Meanwhile a search scans
 // whatever no segment covers.
 import { MentionList } from "@parley/protocol";
+import type { MessageText } from "@parley/protocol/text";
 import { CountMap } from "../collections.ts";
 import { type Connection, query, scalar } from "../sql/database.ts";
 import { contentHash } from "../sql/hash.ts";
@@ -52,10 +53,9 @@ const PATCHED_BYTES_MAX = 6 * SEGMENT_BYTES;
 
 const LINK = /https?:\/\/\S/i;
 
-interface Tagged {
+interface Tagged extends MessageText {
   readonly roomId: number;
   readonly authorId: number;
-  readonly body: string;
   /** An encoded MentionList. */
   readonly mentions: Uint8Array | null;
 }
@@ -99,7 +99,8 @@ export function followedTo(appliedIndex: number): number {
 /** Whether a change leaves the index as it is. Unchanged columns keep their identity. */
 export function isSameText(before: StoredText, after: StoredText): boolean {
   const hasSameFiles = before.attachments === after.attachments;
-  return hasSameFiles && before.body === after.body && before.deleted === after.deleted;
+  const hasSameBody = before.body === after.body && before.exact === after.exact;
+  return hasSameFiles && hasSameBody && before.deleted === after.deleted;
 }
 
 /** What one message adds to each bucket of its segment. */

@@ -7,7 +7,7 @@ import {
   type SendCommand,
   SendResponseFields,
 } from "@parley/protocol";
-import { hasMentionSign } from "@parley/protocol/text";
+import { hasMentionSign, type MessageText } from "@parley/protocol/text";
 import type { AccessCache } from "../access-cache.ts";
 import { rulesOf, versionOf } from "../commands.ts";
 import type { AppliedEntry } from "../entries.ts";
@@ -32,15 +32,13 @@ export interface Answer {
 /** Roughly the most that applying a command takes, in microseconds. Only the proportions matter. */
 function costOf({ op }: Command, accessCache: AccessCache): number {
   switch (op?.$case) {
-    case "send": {
-      const { body, threadRootSeq } = op.value;
-      return 20 + costOfText(body) + (threadRootSeq > 0 ? 200 : 0);
-    }
+    case "send":
+      return 20 + costOfText(op.value) + (op.value.threadRootSeq > 0 ? 200 : 0);
     case "post":
-      return 200 + costOfText(op.value.body) + (op.value.source.length >> 6);
+      return 200 + costOfText(op.value) + (op.value.source.length >> 6);
     case "updatePost":
     case "edit":
-      return 2_000 + 2 * costOfText(op.value.body);
+      return 2_000 + 2 * costOfText(op.value);
     case "delete":
       return 1_000 * op.value.seqs.length;
     // These may go through all members.
@@ -58,12 +56,14 @@ function costOf({ op }: Command, accessCache: AccessCache): number {
  * Most of it is for the search index, which has a fast way for ASCII. Other text counts twice: it
  * is indexed after the answer, when the account's next commands are already under way.
  */
-function costOfText(text: string): number {
-  const bytes = Buffer.byteLength(text);
-  return bytes === text.length ? bytes >> 5 : bytes >> 1;
+function costOfText({ body, exact }: MessageText): number {
+  const bytes = Buffer.byteLength(body);
+  const parsing = exact ? body.length : 0;
+  return parsing + (bytes === body.length ? bytes >> 5 : bytes >> 1);
 }
 
-type Written = Pick<SendCommand, "body" | "mentionIds" | "mentionsRoom"> & Partial<SendCommand>;
+type Written = Pick<SendCommand, "body" | "exact" | "mentionIds" | "mentionsRoom"> &
+  Partial<SendCommand>;
 
 function writtenIn({ op }: Command): Written | undefined {
   if (op?.$case === "send" || op?.$case === "editScheduled") return op.value;
@@ -171,7 +171,7 @@ class Write implements Job, Proposer {
     this.#command = undefined;
     const { replica } = this.#parts;
     if (this.#unparsed && command.op) {
-      Object.assign(this.#unparsed, mentionsIn(this.#unparsed.body, replica.accessCache));
+      Object.assign(this.#unparsed, mentionsIn(this.#unparsed, replica.accessCache));
       command.version = versionOf(command.op);
     }
     replica.propose(command, this);

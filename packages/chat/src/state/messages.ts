@@ -32,10 +32,10 @@ const OWN = "FROM messages WHERE author_id = ?";
 const HIGHEST_ID = scalar<string | null>(`SELECT max(client_message_id) ${OWN}`);
 const ROOM_OF = scalar(`SELECT room_id ${OWN} AND client_message_id = ?`);
 const TEXTS = query(
-  `SELECT id, room_id, author_id, body, mentions, attachments FROM messages
+  `SELECT id, room_id, author_id, body, exact, mentions, attachments FROM messages
    WHERE id BETWEEN ? AND ? AND NOT deleted`,
-  ([id, roomId, authorId, body, mentions, attachments]) =>
-    ({ id, roomId, authorId, body, mentions, attachments }) as Text,
+  ([id, roomId, authorId, body, exact, mentions, attachments]) =>
+    ({ id, roomId, authorId, body, exact: exact === 1, mentions, attachments }) as Text,
 );
 
 interface Author {

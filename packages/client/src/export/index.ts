@@ -239,7 +239,12 @@ function isPlainCopy(copy: Message, reply: Message): boolean {
   const isNext = copy.seq === reply.seq + 1 && copy.replyToSeq === reply.threadRootSeq;
   const isPlain = !copy.thread && !copy.pinned && copy.reactions.length === 0;
   return (
-    isNext && isPlain && copy.imported === true && isRoomCopy(copy) && copy.body === reply.body
+    isNext &&
+    isPlain &&
+    copy.imported === true &&
+    isRoomCopy(copy) &&
+    copy.body === reply.body &&
+    copy.exact === reply.exact
   );
 }
 

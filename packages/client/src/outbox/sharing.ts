@@ -1,8 +1,16 @@
 // Clients that share an outbox store, such as browser tabs. All show the messages, and one sends.
 // Two senders at once do no harm, because a repeated message is stored once (P2).
-import { messageOf, ParleyError, textToWire, Error as WireError } from "@parley/protocol";
+import {
+  type Message,
+  messageOf,
+  ParleyError,
+  textToWire,
+  Error as WireError,
+} from "@parley/protocol";
 import type { ClusterTracker } from "../connection/cluster-tracker.ts";
 import type { Clock, OutboxItem } from "../ports.ts";
+import { editForLostFlag } from "../releases/0.4.0.ts";
+import type { Calls } from "../requests/calls.ts";
 import { TIMING } from "../timing.ts";
 import { Alarm } from "../waiting.ts";
 import { awaitsDeletion, cancelled, Entry } from "./entry.ts";
@@ -50,6 +58,7 @@ function failedChange(item: OutboxItem): OutboxChange {
 
 export interface SharingNeeds {
   readonly clock: Clock;
+  readonly calls: Pick<Calls, "call">;
   readonly cluster: Pick<ClusterTracker, "view" | "observe">;
 }
 
@@ -149,6 +158,12 @@ export class Sharing {
     this.watchSender();
   }
 
+  /** If several tabs try it, the first one wins. */
+  #restoreFlag(item: OutboxItem, sent: Message): void {
+    const edit = editForLostFlag(item, sent);
+    if (edit !== undefined) this.#needs.calls.call("edit", edit).catch(() => {});
+  }
+
   #onNews(news: OutboxNews): void {
     const outbox = this.#outbox;
     if (news.kind === "cancel") {
@@ -168,6 +183,7 @@ export class Sharing {
         break;
       case "committed":
         this.#needs.cluster.observe(news.result.message.revision);
+        this.#restoreFlag(item, news.result.message);
         if (entry !== undefined && awaitsDeletion(item)) outbox.replace(entry, item);
         else if (entry !== undefined) outbox.forget(entry);
         outbox.report(news, entry);

@@ -1,5 +1,12 @@
 // Programs of 0.4.0 drop the fields that say how a body is to be read.
-import { ParleyError, type Request, SINCE_0_5_0 } from "@parley/protocol";
+import {
+  type EditRequest,
+  type Message,
+  ParleyError,
+  type Request,
+  SINCE_0_5_0,
+} from "@parley/protocol";
+import type { OutboxItem } from "../ports.ts";
 
 type Op = NonNullable<Request["op"]>;
 
@@ -15,4 +22,10 @@ export function refusalBeforeUpgrade(op: Op, stateVersion: number): ParleyError 
 function hasNewerForm(fields: object): boolean {
   if ("exact" in fields && fields.exact) return true;
   return "body" in fields && "format" in fields && Boolean(fields.format);
+}
+
+/** A tab of 0.4.0 that sends for the others leaves out their flag. This edit puts it back. */
+export function editForLostFlag(item: OutboxItem, sent: Message): Partial<EditRequest> | undefined {
+  if (!item.exact || sent.exact || item.withdrawal) return undefined;
+  return { roomId: sent.roomId, seq: sent.seq, body: item.body, exact: true, expectedVersion: 0 };
 }

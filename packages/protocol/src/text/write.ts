@@ -20,6 +20,11 @@ export function write(tree: readonly Syntax[]): MessageText {
   return body !== typed && needsNoFlag(body) ? { body } : { body, exact: true };
 }
 
+/** For where nothing can be formatted, such as a pipe or the clipboard: marks, but no escapes. */
+export function typedFormOf(text: MessageText): string {
+  return text.exact ? writeBlocks(normalize(parse(text)), "typed").join("\n") : text.body;
+}
+
 function writeBlocks(blocks: readonly Syntax[], form: Form): string[] {
   return blocks.flatMap((block, at) => {
     const lines = isEmptyLine(block) ? [] : writeBlock(block, form);

@@ -18,6 +18,7 @@ export interface LostMessage {
   readonly isDirect: boolean;
   readonly author: string;
   readonly body: string;
+  readonly exact?: true | undefined;
   readonly files: readonly string[];
 }
 
@@ -29,7 +30,7 @@ export interface Lost {
 }
 
 const MESSAGES_FROM = `
-  SELECT m.sent_at_ms, m.body, a.username, r.name,
+  SELECT m.sent_at_ms, m.body, m.exact, a.username, r.name,
     (SELECT group_concat(username, ',') FROM members JOIN accounts ON id = account_id
       WHERE room_id = r.id AND r.name = '') AS members,
     (SELECT json_group_array(name) FROM files
@@ -79,6 +80,7 @@ function* messagesFrom(db: DatabaseSync, firstIndex: number): Generator<LostMess
       isDirect: row.members !== null,
       author: String(row.username),
       body: String(row.body),
+      exact: row.exact === 1 || undefined,
       files: JSON.parse(String(row.files)),
     };
   }

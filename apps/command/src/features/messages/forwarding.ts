@@ -3,6 +3,7 @@
 import { asQuote, type ParleyClient } from "@parley/client";
 import { downloadPreview, downloadRange, uploadStream } from "@parley/client/files";
 import { LIMITS, type Message, ParleyError } from "@parley/protocol";
+import { parse, quoteWithSource, writePreferring } from "@parley/protocol/text";
 import type { Caller } from "../../connect/connection.ts";
 import { inRoom } from "../../connect/kinds.ts";
 import { destination, messageOf } from "../../connect/lookups.ts";
@@ -29,9 +30,9 @@ export const commands: Commands = {
       const message = await forwardable(connected, connected.roomId, seq);
       const room = await destination(connected, to);
       const { client, deadlineMs } = connected;
-      const { body, ...options } = await forwardOf(client, message, comment, { id, deadlineMs });
+      const { text, ...options } = await forwardOf(client, message, comment, { id, deadlineMs });
       const unkept = id === undefined ? options.files : [];
-      await sendOne(connected, room, body, options).catch(discarding(client, unkept));
+      await sendOne(connected, room, text, options).catch(discarding(client, unkept));
     },
   }),
 };
@@ -44,9 +45,9 @@ export const slashCommands = [
       const [to, comment] = splitQuoted(args.rest || args.fail());
       const message = await forwardable(client, open.require().id, args.seq);
       const room = await destination(client, to);
-      const { body, files } = await forwardOf(client, message, comment);
+      const { text, files } = await forwardOf(client, message, comment);
       const confirm = () => out.note(`forwarded to ${printable(roomTitle(room))}`);
-      send(body, { files }, room.id).committed.then(confirm, () => {});
+      send(text, { files }, room.id).committed.then(confirm, () => {});
     },
     completeDestination,
   ),
@@ -68,9 +69,11 @@ async function forwardOf(
 ) {
   const { author, roomId, seq, threadRootSeq } = message;
   const path = `/r/${roomId}/${seq}${threadRootSeq > 0 ? `?thread=${threadRootSeq}` : ""}`;
-  const quote = asQuote(`[Forwarded from ${author}](${path})\n\n${message.body}`);
-  const body = `${quote}\n${comment}`.trim();
-  if (Buffer.byteLength(body) > LIMITS.bodyBytesMax) {
+  const from = `Forwarded from ${author}`;
+  const quote = asQuote(`[${from}](${path})\n\n${message.body}`);
+  const tree = [quoteWithSource(message, from, path), ...parse({ body: comment.trimEnd() })];
+  const text = writePreferring(`${quote}\n${comment}`.trim(), tree);
+  if (Buffer.byteLength(text.body) > LIMITS.bodyBytesMax) {
     throw new ParleyError("TOO_LARGE", "That message is too long to forward.");
   }
   const copies = message.attachments.map(
@@ -86,7 +89,7 @@ async function forwardOf(
       },
     }),
   );
-  return { body, ...(await uploadAll(client, copies, id)) };
+  return { text, ...(await uploadAll(client, copies, id)) };
 }
 
 /** The second argument is a room or a person. */

@@ -13,6 +13,7 @@ import {
   type ScheduleMessageRequest,
   StatusCode,
 } from "@parley/protocol";
+import { type MessageText, typedFormOf } from "@parley/protocol/text";
 import { type Connected, serverTime } from "../../connect/connection.ts";
 import { unconnected } from "../../connect/kinds.ts";
 import { destination } from "../../connect/lookups.ts";
@@ -94,10 +95,10 @@ export const commands: Commands = {
             threadRootSeq: threadRootSeq ?? 0,
           };
           await schedule(connected, message, due).catch(discarding(client, files));
-          return await warnOfUnreached(connected, room, body);
+          return await warnOfUnreached(connected, room, message);
         }
         const options = { replyToSeq, threadRootSeq, clientMessageId, files };
-        const send = (text: string) => sendOne(connected, room, text, options);
+        const send = (text: string) => sendOne(connected, room, { body: text }, options);
         if (stdin) await sendLines(client, send, flags.json);
         else await send(body).catch(discarding(client, id === undefined ? files : []));
       });
@@ -135,7 +136,7 @@ export const slashCommands = [
       const lines = client.outbox().map((item) => {
         const where = book.get(item.roomId) ? pc.dim(`[${book.title(item.roomId)}] `) : "";
         const state = unsentState(item, client.whyUnsent(item.clientMessageId));
-        return `${where}${printable(item.body)}  ${state}`;
+        return `${where}${printable(typedFormOf(item))}  ${state}`;
       });
       out.list(lines, "no unsent messages");
     },
@@ -149,17 +150,17 @@ function addPath(text: string, before: string[] = []): string[] {
 export async function sendOne(
   connected: Connected,
   room: Room,
-  body: string,
+  text: MessageText,
   options?: SendOptions,
 ) {
   const { client, deadlineMs, print } = connected;
   const signal = AbortSignal.timeout(deadlineMs);
-  const queued = client.enqueue(room.id, body, { ...options, signal });
+  const queued = client.enqueue(room.id, text, { ...options, signal });
   try {
     const sent = await queued.committed;
     const stored = `#${sent.message.seq} in ${roomTitle(room)}, on ${sent.replicas} nodes`;
     print(sent, [stored, ...absencesIn(room)].join("; "));
-    await warnOfUnreached(connected, room, body);
+    await warnOfUnreached(connected, room, text);
   } catch (cause) {
     const error = ParleyError.from(cause);
     if (error.reason !== "CANCELLED") throw error;
@@ -183,13 +184,13 @@ async function schedule(
   );
 }
 
-async function warnOfUnreached(connected: Connected, room: Room, body: string): Promise<void> {
+async function warnOfUnreached(connected: Connected, room: Room, text: MessageText): Promise<void> {
   if (connected.asJson) return;
   const name = /^[\p{L}\p{N}._-]+$/u.test(room.name) ? room.name : "ROOM";
   const howToAdd = (username: string) => `parley member invite ${name} ${username}`;
   const lines = await unreachedBy(
     connected,
-    { roomId: room.id, body },
+    { roomId: room.id, ...text },
     room.name === "" ? undefined : howToAdd,
   );
   for (const line of lines) process.stderr.write(`${line}\n`);

@@ -8,6 +8,7 @@ import {
   LIMITS,
   type Message,
 } from "@parley/protocol";
+import { typedFormOf } from "@parley/protocol/text";
 import type { Caller } from "../../connect/connection.ts";
 import { signedIn } from "../../connect/kinds.ts";
 import { listRooms } from "../../connect/lookups.ts";
@@ -144,7 +145,8 @@ function about({ kind, threadRootSeq, root, actorId, actor, otherActors }: Activ
 function firstWords(root: Message | undefined): string {
   if (root === undefined) return "(began before you joined)";
   if (root.deleted) return "(deleted)";
-  const text = root.body || root.attachments.map(({ name }) => name).join(", ") || "(blocked)";
+  const text =
+    typedFormOf(root) || root.attachments.map(({ name }) => name).join(", ") || "(blocked)";
   const letters = [...printable(text).replace(/\s+/g, " ")];
   return letters.slice(0, FIRST_WORDS_MAX).join("") + (letters.length > FIRST_WORDS_MAX ? "…" : "");
 }

@@ -17,7 +17,7 @@ export const commands: Commands = {
       const body = await textOf(words);
       await withAccount(flags, async (connected) => {
         const room = await openDirect(connected, account);
-        if (words.length > 0) await sendOne(connected, room, body);
+        if (words.length > 0) await sendOne(connected, room, { body });
         else
           connected.print(
             typed("OpenDirectResponse", { room }),

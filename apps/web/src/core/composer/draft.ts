@@ -1,4 +1,5 @@
 import { LIMITS } from "@parley/client/browser";
+import { typedFormOf } from "@parley/protocol/text";
 import { useEffect, useEffectEvent, useState } from "react";
 import { onKeptElsewhere } from "../../chat/local-storage.ts";
 import { DRAFT_FILES_MAX } from "../../chat/uploads.ts";
@@ -21,24 +22,25 @@ export function useDraft({ room, threadRootSeq, field, saved }: Writing) {
   const chat = useChat();
   // First, because it may put a text back into the draft.
   const uploads = chat.uploads(room.id, threadRootSeq);
-  const [text, setText] = useState(saved.get);
+  const stored = () => typedFormOf(saved.get());
+  const [text, setText] = useState(stored);
   /** A paste that is too long for the field. */
   const [aside, showAside] = useState(saved.aside.get);
   const [note, setNote] = useState<Note>();
   const warn = (why: string) => setNote({ kind: "problem", text: why });
   const fail = (cause: unknown) => sayProblem(cause, warn);
   /** Still right after the user has left the room. */
-  const current = () => field.current?.value ?? saved.get();
+  const current = () => field.current?.value ?? stored();
   const show = (next: string) => {
     setText(next);
     setNote(undefined);
   };
   const change = (next: string) => {
     show(next);
-    saved.set(next);
+    saved.set({ body: next });
   };
   const follow = useEffectEvent(() => {
-    if (saved.get() !== current()) show(saved.get());
+    if (stored() !== current()) show(stored());
     showAside(saved.aside.get());
   });
   useEffect(() => onKeptElsewhere(saved.key, follow), [saved]);

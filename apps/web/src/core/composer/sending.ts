@@ -126,7 +126,7 @@ function useSender({ room, threadRootSeq, acts, ...writing }: Writing, draft: Dr
     remove(typed);
     if (files !== undefined) uploads.clear(files);
     else
-      uploads.send(text, (some, isFirst) =>
+      uploads.send({ body: text }, (some, isFirst) =>
         isFirst ? post(text, some, choices) : post("", some, {}),
       );
     acts.sent();

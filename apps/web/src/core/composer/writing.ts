@@ -61,7 +61,7 @@ export function useWriting(place: WrittenTo, field: FieldRef) {
     for (const message of messages) {
       const edit = message.deleted && subjects.editOf(message);
       if (!edit) continue;
-      saved.prepend(edit.body);
+      saved.prepend(edit);
       subjects.setEdit(message, undefined);
       setRewrites((count) => count + 1);
     }

@@ -12,6 +12,8 @@ import {
   type Ephemeral,
   isRoomWebhook,
 } from "@parley/client/browser";
+import { spansOf } from "@parley/protocol/cards";
+import { directionOf } from "@parley/protocol/text";
 import { createElement, Fragment, type ReactNode, useState } from "react";
 import { formatList } from "../../text/locale.ts";
 import { storedInPageLanguage } from "../../text/server-words.ts";
@@ -52,6 +54,7 @@ export function CardView({ card, botId, ...where }: Place & { card: Card; botId?
   return each(card.sections, ({ framed, colour, parts }) => (
     <div
       className={framed ? "bot-card framed" : "bot-card"}
+      dir={directionOfSpans(parts.flatMap(spansOf))}
       style={{ borderInlineStartColor: colour }}
     >
       {each(parts, (part) =>
@@ -76,9 +79,14 @@ function withoutActions(part: CardPart): CardPart {
 function partOf({ kind, spans, rows, buttons }: CardPart, place: Choosing): ReactNode {
   const text = spans.map((span) => span.text).join("");
   const words = each(spans, spanOf);
+  const dir = directionOfSpans(spans);
   switch (kind) {
     case CardPartKind.CARD_PART_KIND_HEADING:
-      return <p className="heading">{words}</p>;
+      return (
+        <p className="heading" dir={dir}>
+          {words}
+        </p>
+      );
     case CardPartKind.CARD_PART_KIND_NOTE: {
       // Some notes are Parley's own, such as that a message was cut.
       const translation = storedInPageLanguage(text);
@@ -106,12 +114,18 @@ function partOf({ kind, spans, rows, buttons }: CardPart, place: Choosing): Reac
       );
     default: {
       const isQuote = kind === CardPartKind.CARD_PART_KIND_QUOTE;
-      const paragraph = <p>{words}</p>;
+      const paragraph = <p dir={dir}>{words}</p>;
       return (
-        <Folded text={text}>{isQuote ? <blockquote>{paragraph}</blockquote> : paragraph}</Folded>
+        <Folded text={text}>
+          {isQuote ? <blockquote dir={dir}>{paragraph}</blockquote> : paragraph}
+        </Folded>
       );
     }
   }
+}
+
+function directionOfSpans(spans: readonly CardSpan[]): "ltr" | "rtl" | undefined {
+  return directionOf(spans.map(({ text, code }) => (code ? "" : `${text} `)));
 }
 
 function spanOf({ text, bold, italic, struck, code, url, accountId, atMs }: CardSpan): ReactNode {
@@ -137,7 +151,7 @@ function fieldOf({ cells: [label, ...values], wide }: CardRow): ReactNode {
       {label?.spans.length ? <p className="label">{each(label.spans, spanOf)}</p> : null}
       {each(values, ({ spans }) => (
         <Folded text={spans.map(({ text }) => text).join("")}>
-          <p>{each(spans, spanOf)}</p>
+          <p dir={directionOfSpans(spans)}>{each(spans, spanOf)}</p>
         </Folded>
       ))}
     </div>

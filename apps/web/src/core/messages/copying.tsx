@@ -1,5 +1,7 @@
 // Copies selected messages as names, times and texts. Browsers would add every button's label and
 // drop the numbers of lists.
+
+import { formatNumber, type Numbering } from "@parley/protocol/text";
 import type { RefObject } from "react";
 import { useWindowEvent } from "../../ui/hooks.ts";
 import { isTyping } from "../../ui/keyboard.ts";
@@ -66,6 +68,7 @@ function selectedIn(node: Node, range: Range): Node[] {
   const copy = elementOf(node.localName, ...children);
   if (node instanceof HTMLAnchorElement) copy.setAttribute("href", node.href);
   if (node.matches("li[value]")) copy.setAttribute("value", node.getAttribute("value") ?? "");
+  if (node.matches("ol[type]")) copy.setAttribute("type", node.getAttribute("type") ?? "");
   if (node.matches("ol")) copy.setAttribute("start", `${copy.querySelector("li")?.value}`);
   if (node.matches(".task-done, .task-open"))
     copy.firstElementChild?.prepend(node.matches(".task-done") ? "☑ " : "☐ ");
@@ -79,6 +82,8 @@ function textOf(node: Node): string {
   const text = [...node.childNodes].map(textOf).join(node.matches("tr") ? "\t" : "");
   if (node.matches("blockquote")) return text.replace(/^(?=.)/gm, "> ");
   if (!node.matches("li")) return node.matches("p, pre, tr, br, hr") ? `${text}\n` : text;
-  const marker = node.hasAttribute("value") ? `${node.getAttribute("value")}. ` : "- ";
+  const value = node.getAttribute("value");
+  const numbering = node.parentElement?.getAttribute("type") as Numbering | null;
+  const marker = value === null ? "- " : `${formatNumber(Number(value), numbering ?? undefined)}. `;
   return `${marker}${text.trim().replaceAll("\n", `\n${" ".repeat(marker.length)}`)}\n`;
 }

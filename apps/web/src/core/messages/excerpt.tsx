@@ -4,6 +4,7 @@ import type { PropsWithChildren } from "react";
 import { serverNowMs, useBlocked, useChat } from "../../ui/chat-context.ts";
 import { clockTime, dayName, peerOf, placeName } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
+import { directionOfExcerpt } from "../../ui/markdown/markdown.tsx";
 import { Summary } from "../../ui/markdown/summary.tsx";
 import { showFromPanel } from "../../ui/open-panel.ts";
 import { useRoute } from "../../ui/route.ts";
@@ -16,7 +17,11 @@ export function Excerpt({ message, children }: PropsWithChildren<{ readonly mess
   const chat = useChat();
   const { authorId, roomId, sentAtMs } = message;
   const author = useName(authorId, message.author);
-  const text = useBlocked().has(authorId) ? t("message.blocked") : children;
+  const text = useBlocked().has(authorId) ? (
+    <bdi>{t("message.blocked")}</bdi>
+  ) : (
+    <bdi dir={directionOfExcerpt(message)}>{children}</bdi>
+  );
   const own = useStore(chat.sync.rooms).rooms.find(({ id }) => id === roomId);
   const other = useOtherRoom(own ? 0 : roomId);
   const room = own ?? other;
@@ -34,7 +39,7 @@ export function Excerpt({ message, children }: PropsWithChildren<{ readonly mess
         </span>
       </small>
       <span>
-        <bdi className="author">{author}</bdi> <bdi>{text}</bdi>
+        <bdi className="author">{author}</bdi> {text}
       </span>
     </span>
   );

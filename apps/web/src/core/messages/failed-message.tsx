@@ -1,4 +1,5 @@
 import type { OutboxItem } from "@parley/client/browser";
+import { typedFormOf } from "@parley/protocol/text";
 import type { Chat } from "../../chat/chat.ts";
 import { savedDraft } from "../../chat/local-storage.ts";
 import { isHopeless } from "../../chat/network.ts";
@@ -32,7 +33,7 @@ export function FailedActs({ item, onRewritten }: FailedActsProps) {
         }}
       />
       <CopyButton
-        text={item.body}
+        text={typedFormOf(item)}
         label={t("app.copy")}
         shownIn={(button) => button.closest(".message")?.querySelector(".body")}
       />
@@ -58,8 +59,8 @@ export function NotDeleted({ item }: { readonly item: OutboxItem }) {
 
 /** Puts a failed message above the current draft. */
 function backToDraft(chat: Chat, item: OutboxItem): void {
-  const { roomId, threadRootSeq = 0, body, files = [], queuedAtMs: atMs } = item;
-  savedDraft(chat.scope, roomId, threadRootSeq).prepend(body);
+  const { roomId, threadRootSeq = 0, files = [], queuedAtMs: atMs } = item;
+  savedDraft(chat.scope, roomId, threadRootSeq).prepend(item);
   chat.uploads(roomId, threadRootSeq).restore(files.map((file) => ({ ...file, atMs })));
   chat.client.dismissFailed(item.clientMessageId);
 }

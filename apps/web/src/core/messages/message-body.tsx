@@ -5,7 +5,7 @@ import { storedInPageLanguage } from "../../text/server-words.ts";
 import { useAuthor, useBlocked } from "../../ui/chat-context.ts";
 import { fullTime } from "../../ui/format.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
-import { Markdown } from "../../ui/markdown/markdown.tsx";
+import { directionOfExcerpt, Markdown } from "../../ui/markdown/markdown.tsx";
 import { Summary } from "../../ui/markdown/summary.tsx";
 import { QuietButton } from "../../ui/parts.tsx";
 import { useQuoted } from "../../ui/quoted.ts";
@@ -21,7 +21,7 @@ const Card = lazyPart(async () => (await import("./card-view.tsx")).CardView);
 export function MessageBody({ message, isBlocked }: { message: Message; isBlocked: boolean }) {
   const { card, deleted, clientMessageId } = message;
   const isNotice = clientMessageId.startsWith(NOTICE_PREFIX);
-  const body = isNotice ? storedInPageLanguage(message.body) : message.body;
+  const text = isNotice ? { body: storedInPageLanguage(message.body) } : message;
   const [isShown, setIsShown] = useState(false);
   const isHidden = isBlocked && !isShown;
   const newProse = useCallback(() => referencesIn(message), [message]);
@@ -37,8 +37,8 @@ export function MessageBody({ message, isBlocked }: { message: Message; isBlocke
       ) : card ? (
         <Card card={card} botId={message.authorId} roomId={message.roomId} seq={message.seq} />
       ) : (
-        <Folded text={body}>
-          <Markdown text={body} newProse={newProse} />
+        <Folded text={text.body}>
+          <Markdown text={text} newProse={newProse} />
         </Folded>
       )}
       {!deleted && <Added to="messageMarks" message={message} />}
@@ -68,7 +68,7 @@ export function Quote({ message, loaded }: { message: Message; loaded: Message |
       ) : (
         <>
           <bdi className="author">{author}</bdi>{" "}
-          <bdi>
+          <bdi dir={blocked ? undefined : directionOfExcerpt(quoted)}>
             {quoted.deleted ? t("message.quoteDeleted") : blocked || <Summary message={quoted} />}
           </bdi>
         </>

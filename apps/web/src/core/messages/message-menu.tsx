@@ -1,4 +1,5 @@
 import type { Room } from "@parley/client/browser";
+import { typedFormOf } from "@parley/protocol/text";
 import { useChat } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
 import { copyAndTell } from "../../ui/copy-button.tsx";
@@ -84,7 +85,7 @@ function useItems({ kind, message, room, anchor, acts, run }: MessagePopupProps)
       item("edit", "message.edit", () => acts.edit(message)),
     message.reactions.length > 0 &&
       item("people", "message.reactors", () => acts.open("reactors", message, anchor)),
-    body !== "" && item("copy", "message.copyText", () => copyAndTell(body)),
+    body !== "" && item("copy", "message.copyText", () => copyAndTell(typedFormOf(message))),
     item("link", "message.copyLink", () => copyAndTell(location.origin + path)),
     <Added key="added" to="messageMenu" message={message} room={room} run={run} />,
     acts.isInRoom && acts.isMember && item("unread", "message.markUnread", markUnread),

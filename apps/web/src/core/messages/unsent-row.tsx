@@ -51,7 +51,7 @@ export const UnsentRow = memo(function UnsentRow({ item, isGrouped, acts }: Unse
         )}
         <div className="body" dir="auto">
           <Folded text={item.body}>
-            <Markdown text={item.body} />
+            <Markdown text={item} />
           </Folded>
           <Added to="attachments" files={item.files ?? []} />
         </div>

@@ -6,6 +6,7 @@ import { dateFormat } from "../../text/locale.ts";
 import { useBlocked, useChat, useHealth, useServerNowMs } from "../../ui/chat-context.ts";
 import { clockTime, dayKey } from "../../ui/format.ts";
 import { useIsOnScreen } from "../../ui/hooks.ts";
+import { directionOfExcerpt } from "../../ui/markdown/markdown.tsx";
 import { Summary } from "../../ui/markdown/summary.tsx";
 import { useName } from "../people/names.tsx";
 import { rich, t } from "./texts.ts";
@@ -52,7 +53,11 @@ function Words({ message, isNamed }: { readonly message: Message; readonly isNam
   const name = isolated(useName(authorId, message.author));
   const isToday = dayKey(sentAtMs) === dayKey(useServerNowMs());
   if (useBlocked().has(authorId)) return null;
-  const words = <bdi>{deleted ? t("sidebar.deleted") : <Summary message={message} />}</bdi>;
+  const words = (
+    <bdi dir={directionOfExcerpt(message)}>
+      {deleted ? t("sidebar.deleted") : <Summary message={message} />}
+    </bdi>
+  );
   return (
     <>
       <span className="names">

@@ -1,4 +1,6 @@
 // Signing out wipes what the browser keeps, so unsent texts and files are shown first.
+
+import { typedFormOf } from "@parley/protocol/text";
 import { useState } from "react";
 import { draftsOf } from "../../chat/local-storage.ts";
 import { useChat, useOutbox } from "../../ui/chat-context.ts";
@@ -16,9 +18,7 @@ export function SignOut({ onClose, onSignOut }: DialogProps) {
   const ownName = useName(chat.accountId, chat.signIn.username);
   const waiting = useOutbox().filter(({ withdrawal }) => withdrawal === undefined);
   const [drafts] = useState(() => draftsOf(chat.scope));
-  const unsent = [...waiting.map(({ body }) => body), ...drafts, ...chat.subjects.edits].filter(
-    Boolean,
-  );
+  const unsent = [...waiting.map(typedFormOf), ...drafts, ...chat.subjects.edits].filter(Boolean);
   const attached = waiting.flatMap(({ files = [] }) => files.map(({ name }) => name));
   const files = [...attached, ...chat.draftedFiles];
   const names = files.slice(0, NAMES_MAX).join(", ") + (files.length > NAMES_MAX ? ", …" : "");

@@ -20,7 +20,7 @@ export function AnnounceDue() {
 }
 
 async function announce(chat: Chat, item: LaterItem): Promise<void> {
-  const { text, about, isMessage, dueRevision, dueAtMs } = item;
+  const { text, exact, about, isMessage, dueRevision, dueAtMs } = item;
   const own = notificationsOf(chat);
   await own.loaded;
   if (isResting({ settings: own.getSnapshot(), pausedUntilMs: quietUntil.getSnapshot() }, dueAtMs))
@@ -29,7 +29,9 @@ async function announce(chat: Chat, item: LaterItem): Promise<void> {
   await announcerOf(chat).announce({
     tag: `0:${dueRevision}`,
     title: t(isMessage ? "later.notSent" : "later.reminder"),
-    body: hidesText() ? "" : excerptOf(text) || (isShown ? lineFor(chat.people, about) : ""),
+    body: hidesText()
+      ? ""
+      : excerptOf({ body: text, exact }) || (isShown ? lineFor(chat.people, about) : ""),
     route: parse("/later"),
     atMs: dueAtMs,
     isPersonal: true,

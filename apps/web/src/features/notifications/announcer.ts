@@ -1,6 +1,8 @@
 // Tells of each notice once, among all tabs and the push: by a toast in the focused tab, or else by
 // a notification. For that it prefers the service worker: phones require it, and its notifications
 // outlive the tab.
+
+import { directionOf } from "@parley/protocol/text";
 import type { Chat } from "../../chat/chat.ts";
 import { perChat } from "../../chat/per-chat.ts";
 import { isLookedAt } from "../../ui/looked-at.ts";
@@ -63,7 +65,8 @@ class Announcer {
   async #notify({ title, body, tag, route }: Notice): Promise<void> {
     const path = pathOf(route);
     // Notifications can't show SVG icons.
-    const options = { body, tag, icon: "/icon.png", data: { path } };
+    const dir = directionOf([body]) ?? "auto";
+    const options: NotificationOptions = { body, dir, tag, icon: "/icon.png", data: { path } };
     const registration = await navigator.serviceWorker?.getRegistration();
     if (registration?.active) return await registration.showNotification(title, options);
     const { signal } = this.#stopping;

@@ -1,5 +1,6 @@
 // The sound and the toast of a focused page. There is one toast at a time, which counts the rest.
 import { ObservableValue } from "@parley/client/browser";
+import { directionOf } from "@parley/protocol/text";
 import { type MouseEvent, useEffect, useState } from "react";
 import { Avatar } from "../../core/people/avatar.tsx";
 import { useStore } from "../../ui/hooks.ts";
@@ -88,7 +89,7 @@ function BurstLink({ burst, onDone }: Pick<Sign, "burst"> & { readonly onDone: (
       {from && <Avatar {...from} />}
       <span>
         <strong>{title}</strong>
-        <bdi>{body}</bdi>
+        <bdi dir={directionOf([body])}>{body}</bdi>
         {more > 0 && <small>{t("notification.more", { count: more })}</small>}
       </span>
     </a>

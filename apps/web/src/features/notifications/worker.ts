@@ -1,6 +1,6 @@
 // What the service worker does for notifications: it shows pushes, and handles clicks on them.
 
-import { lineOf } from "@parley/protocol/text";
+import { directionOf, lineOf } from "@parley/protocol/text";
 import { inTurn, isSafari, STOPPED_TAG } from "./notified.ts";
 import { type PushedWords, translatePushedWords } from "./pushed-words.ts";
 import type { Wording } from "./worker-texts.ts";
@@ -19,6 +19,8 @@ interface Pushed extends PushedWords {
   readonly isGroup: boolean;
   /** A notice during "do not disturb" or quiet hours. */
   readonly isQuiet?: boolean;
+  /** Its text has no marks. */
+  readonly isPlain?: boolean;
   /** Of what is no message. */
   readonly tag?: string;
   /** It is a reminder, or a scheduled message that was not sent. */
@@ -78,12 +80,14 @@ async function showPush(
   const { registration } = self;
   const { roomId, seq, threadRootSeq, text } = pushed;
   const thread = threadRootSeq ? `?thread=${threadRootSeq}` : "";
+  const words = pushed.isPlain ? text : lineOf({ body: text });
   const home = pushed.isLater ? "/later" : "/";
   const [earlier] = await registration.getNotifications({ tag });
   // Safari does not replace by tag.
   if (isSafari()) earlier?.close();
   await registration.showNotification(titleOf(pushed, texts), {
-    body: lineOf(text) || texts["notification.hidden"],
+    body: words || texts["notification.hidden"],
+    dir: directionOf([words]) ?? "auto",
     tag,
     icon: "/icon.png",
     silent: !isFirst || pushed.isQuiet === true,

@@ -4,7 +4,8 @@ import { renderToStaticMarkup } from "react-dom/server";
 import { expect, test } from "vitest";
 import { Markdown } from "./markdown.tsx";
 
-const html = (text: string) => renderToStaticMarkup(<Markdown text={text} />);
+const html = (text: string) =>
+  renderToStaticMarkup(<Markdown text={{ body: text }} />).replace(/ dir="(?:ltr|rtl)"/g, "");
 
 test.each([
   ["sums", ["2*3*4=24", "a * b * c", "2**3**4", "(a+b)*(c+d)*e", "长*宽*高", "x[0]*y[1]*2"]],

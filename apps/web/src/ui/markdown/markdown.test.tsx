@@ -1,9 +1,12 @@
+import { CardPartKind } from "@parley/client/browser";
 import { isCodeOpen, parseInline } from "@parley/protocol/text";
 import { renderToStaticMarkup } from "react-dom/server";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { excerptOf, Markdown } from "./markdown.tsx";
+import { directionOfExcerpt, excerptOf, Markdown } from "./markdown.tsx";
 
-const html = (text: string) => renderToStaticMarkup(<Markdown text={text} />);
+const excerpt = (body: string) => excerptOf({ body });
+const html = (text: string) =>
+  renderToStaticMarkup(<Markdown text={{ body: text }} />).replace(/ dir="(?:ltr|rtl)"/g, "");
 
 describe("what people write, as elements", () => {
   test("emphasis, code, lists, quotes, tables", () => {
@@ -71,10 +74,38 @@ test.for(["www.a北", "www.a)", "http://a**"])("P11: %s, repeated, is matched on
 
 test("an excerpt is one line of what is read, without its marks", () => {
   expect(
-    excerptOf("Clear sky from **22:40** on.\n\n- the `mount`\n- [maps](https://x.example)"),
+    excerpt("Clear sky from **22:40** on.\n\n- the `mount`\n- [maps](https://x.example)"),
   ).toBe("Clear sky from 22:40 on. the mount maps");
-  expect(excerptOf("<b>bold</b>")).toContain("bold");
-  expect(excerptOf("***")).toBe("***");
-  expect(excerptOf(`${"*".repeat(5_000)} x`)).toHaveLength(122);
-  expect([...excerptOf("🙂".repeat(900))]).toHaveLength(122);
+  expect(excerpt("<b>bold</b>")).toContain("bold");
+  expect(excerpt("***")).toBe("***");
+  expect(excerpt(`${"*".repeat(5_000)} x`)).toHaveLength(122);
+  expect([...excerpt("🙂".repeat(900))]).toHaveLength(122);
+});
+
+const ARABIC = "Acme وافقت على العرض";
+
+test("each paragraph has the direction of most of its words, and so has an excerpt", () => {
+  const body = `> @room ${ARABIC}\n\nI agree.`;
+  expect(renderToStaticMarkup(<Markdown text={{ body }} />)).toBe(
+    `<blockquote dir="rtl"><p dir="rtl">@room ${ARABIC}</p></blockquote><p dir="ltr">I agree.</p>`,
+  );
+  expect(directionOfExcerpt({ body: `@ann @bob \`a b c\` ${ARABIC}` })).toBe("rtl");
+});
+
+test("an exact text shows its numbering, and formats within a word", () => {
+  const text = { body: "b) **to**day", exact: true };
+  expect(renderToStaticMarkup(<Markdown text={text} />)).toMatch(
+    /lower-alpha.*<li value="2">.*<strong>to<\/strong>day/,
+  );
+  expect(excerptOf(text)).toBe("b. today");
+});
+
+test("an excerpt leaves out a card's buttons", () => {
+  const parts = [
+    { kind: CardPartKind.CARD_PART_KIND_TEXT, spans: [{ text: "Rain", url: "" }] },
+    { kind: CardPartKind.CARD_PART_KIND_BUTTONS, buttons: [{ label: "I'm on it", url: "" }] },
+  ];
+  expect(excerptOf({ body: "Rain\nI'm on it", card: { sections: [{ parts }] } as never })).toBe(
+    "Rain",
+  );
 });

@@ -1,6 +1,15 @@
 // Renders the syntax tree as React elements. No HTML is ever built, so user text can't run.
 import type { Message } from "@parley/client/browser";
-import { lineOf, parse, parseInline, type Syntax } from "@parley/protocol/text";
+import { withoutButtons } from "@parley/protocol/cards";
+import {
+  cutTree,
+  directionOf,
+  lineOf,
+  type MessageText,
+  parse,
+  parseInline,
+  type Syntax,
+} from "@parley/protocol/text";
 import { createElement, Fragment, type ReactNode } from "react";
 import { plainName } from "../format.ts";
 import { memo } from "../in-language.tsx";
@@ -14,17 +23,22 @@ const EXCERPT_SOURCE_MAX = 1_000;
 const ONLY_EMOJI =
   /^(?:(?:\p{RI}{2}|[\d#*]\ufe0f\u20e3|(?=\p{EPres}|.\ufe0f|.\p{EMod})\p{ExtPict}(?:\p{EMod}|\ufe0f|[\u{e0020}-\u{e007f}]|\u200d\p{ExtPict})*) ?){1,3}$/u;
 
+/** Each of these has the direction of its own words. */
+const DIRECTED = ["p", "ul", "ol", "blockquote", "table", "th", "td"];
+/** The page's reset of lists outranks their `type`, and CSS can't tell `a` from `A` there. */
+const LIST_STYLES = { a: "lower-alpha", A: "upper-alpha", i: "lower-roman", I: "upper-roman" };
+
 /** Renders text that is outside code and links. */
 export type Prose = (text: string, isQuoted?: boolean) => ReactNode;
 
 interface MarkdownProps {
-  readonly text: string;
+  readonly text: MessageText;
   /** Called for each rendering, so that the result may count what it has rendered. */
   readonly newProse?: () => Prose;
 }
 
 export const Markdown = memo(function Markdown({ text, newProse }: MarkdownProps) {
-  if (ONLY_EMOJI.test(text.trim())) return <p className="large-emoji">{text}</p>;
+  if (ONLY_EMOJI.test(text.body.trim())) return <p className="large-emoji">{text.body}</p>;
   return elementsOf(parse(text), newProse?.());
 });
 
@@ -45,7 +59,14 @@ function proseWithin(kind: string, prose?: Prose): Prose | undefined {
 function elementOf(node: Syntax, prose?: Prose): ReactNode {
   if (typeof node === "string") return prose?.(node) ?? node;
   const inside = elementsOf(node.children, proseWithin(node.kind, prose));
+  const dir = DIRECTED.includes(node.kind) ? directionOf([node]) : undefined;
   switch (node.kind) {
+    case "p":
+      return <p dir={dir}>{node.children.length === 0 ? <br /> : inside}</p>;
+    case "ol": {
+      const style = node.numbering && { listStyleType: LIST_STYLES[node.numbering] };
+      return createElement("ol", { dir, type: node.numbering, style }, inside);
+    }
     case "pre":
       return <CodeBlock code={node.children[0]} language={node.language} />;
     case "a":
@@ -58,16 +79,22 @@ function elementOf(node: Syntax, prose?: Prose): ReactNode {
     case "hr":
       return <hr />;
     case "th":
-      return node.children.length === 0 ? <td /> : <th scope="col">{inside}</th>;
+      return node.children.length === 0 ? (
+        <td />
+      ) : (
+        <th scope="col" dir={dir}>
+          {inside}
+        </th>
+      );
     case "table":
       return (
         // biome-ignore lint/a11y/noNoninteractiveTabindex: keyboards must reach what scrolls
-        <div className="table" tabIndex={0}>
+        <div className="table" tabIndex={0} dir={dir}>
           <table>{inside}</table>
         </div>
       );
     default:
-      return createElement(node.kind, null, inside);
+      return createElement(node.kind, { dir }, inside);
   }
 }
 
@@ -82,8 +109,22 @@ export function Link({ url, children }: { url: string; children: ReactNode }) {
   );
 }
 
-export function excerptOf(text: string): string {
-  const line = lineOf(text.slice(0, EXCERPT_SOURCE_MAX));
+type Summarized = Pick<Message, "body" | "exact" | "card">;
+
+/** No format of an exact body outlasts its line. */
+function beginningOf(message: Summarized): MessageText {
+  const { body, exact } = withoutButtons(message);
+  const end = exact ? body.indexOf("\n", EXCERPT_SOURCE_MAX) : EXCERPT_SOURCE_MAX;
+  return { body: end === -1 ? body : body.slice(0, end), exact };
+}
+
+/** For the element around an excerpt. */
+export function directionOfExcerpt(message: Summarized): "ltr" | "rtl" | undefined {
+  return directionOf(cutTree(parse(beginningOf(message)), EXCERPT_CHARACTERS_MAX));
+}
+
+export function excerptOf(message: Summarized): string {
+  const line = lineOf(beginningOf(message));
   const characters = [...line];
   return characters.length <= EXCERPT_CHARACTERS_MAX
     ? line
@@ -91,7 +132,8 @@ export function excerptOf(text: string): string {
 }
 
 /** A one-line summary: the first words, or else the file names. */
-export function wordsOf({ body, attachments }: Pick<Message, "body" | "attachments">): string {
-  if (body !== "" || attachments.length === 0) return excerptOf(body);
+export function wordsOf(message: Summarized & Pick<Message, "attachments">): string {
+  const { body, attachments } = message;
+  if (body !== "" || attachments.length === 0) return excerptOf(message);
   return attachments.map(({ name }) => plainName(name)).join(", ");
 }

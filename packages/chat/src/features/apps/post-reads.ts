@@ -1,6 +1,7 @@
 // What the edges to other chats' protocols read for a bot: messages with their sources, and rooms
 // by name. They see what the bot sees. Whoever asks has checked the token's scopes.
 import { type Message, type Room, RoomVisibility } from "@parley/protocol";
+import { searchedTextOf } from "@parley/protocol/text";
 import { accountGone } from "../../checks.ts";
 import type { Feature } from "../../feature.ts";
 import { internalRead } from "../../operation.ts";
@@ -182,7 +183,7 @@ function postOf(rows: Rows, botId: number, found: { row: MessageRow; message: Me
   const { db } = rows;
   const { row, message } = found;
   const root = row.threadRootSeq === 0 ? undefined : db.get(STAMP, row.roomId, row.threadRootSeq);
-  const rooms = roomsIn(rows, botId, row.source === "" ? row.body : "");
+  const rooms = roomsIn(rows, botId, row.source === "" ? searchedTextOf(row) : "");
   return { message, source: row.source, root, rooms };
 }
 

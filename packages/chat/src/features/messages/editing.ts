@@ -110,7 +110,7 @@ export function rewrite(
   return context.publishMessage(room, row, {
     ...content,
     body: storedBody(context, content.body),
-    previews: keepPreviews(context, row, content.body),
+    previews: keepPreviews(context, row, content),
     version: row.version + 1,
     editedAtMs: context.dateMs,
   });

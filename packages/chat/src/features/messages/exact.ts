@@ -1,11 +1,13 @@
-// The flag that says how a body is read. Apply only stores it, since parsing needs Unicode's tables.
-import type { Message } from "@parley/protocol";
+// The flag that says how a body is read. Apply only stores it: parsing needs Unicode's tables.
+
+import type { MessageText } from "@parley/protocol/text";
 import { STATE_VERSION_0_5_0 } from "../../state-version.ts";
 
-type Text = Pick<Message, "body" | "exact">;
-
 /** The state version that a command with this text needs. An older node would drop the flag. */
-export function versionFor(text: Pick<Text, "exact"> | undefined, otherwise: number): number {
+export function versionFor(
+  text: Pick<MessageText, "exact"> | undefined,
+  otherwise: number,
+): number {
   return text?.exact ? STATE_VERSION_0_5_0 : otherwise;
 }
 
@@ -13,6 +15,6 @@ export function versionFor(text: Pick<Text, "exact"> | undefined, otherwise: num
  * A client that knows no flag shows every body by the ordinary rules, so those hold for what it
  * writes. If it leaves the body as it is, as when it removes a file, the meaning stays too.
  */
-export function isExactAfter(before: Text, edit: Text): boolean {
+export function isExactAfter(before: MessageText, edit: MessageText): boolean {
   return edit.exact ?? (before.exact === true && before.body === edit.body);
 }

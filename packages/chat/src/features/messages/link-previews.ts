@@ -6,6 +6,7 @@ import {
   type LinkPreview,
   LinkPreviews,
 } from "@parley/protocol";
+import type { MessageText } from "@parley/protocol/text";
 import { CachedMap } from "../../access-cache.ts";
 import { hexOf, NO_BYTES } from "../../bytes.ts";
 import { checkRoomAndSeq, checkSecretHash, denied, ensure, isId, isWhole } from "../../checks.ts";
@@ -124,7 +125,7 @@ const addLinkPreview = internalCommand("addLinkPreview", {
   apply(context, command) {
     const row = wanting(context.state, command.messageId);
     const room = row && context.state.room(row.roomId);
-    if (!row?.body.includes(command.url) || room === undefined) return;
+    if (row === undefined || room === undefined || !hasLink(row, command.url)) return;
     const links = previewsOf(row);
     if (links.length >= LIMITS.linkPreviewsMax || links.some(({ url }) => url === command.url))
       return;
@@ -132,6 +133,12 @@ const addLinkPreview = internalCommand("addLinkPreview", {
     context.publishMessage(room, row, { previews: LinkPreviews.encode({ links }).finish() });
   },
 });
+
+/** Apply can't parse. An exact body may have escapes within an address. */
+function hasLink({ body, exact }: MessageText, url: string): boolean {
+  if (!exact) return body.includes(url);
+  return body.replaceAll("\\", "").includes(url.replaceAll("\\", ""));
+}
 
 function previewOf({ db }: ApplyContext, command: AddLinkPreviewCommand): LinkPreview {
   const { messageId, url, title, description, sha256 } = command;
@@ -144,9 +151,9 @@ function previewOf({ db }: ApplyContext, command: AddLinkPreviewCommand): LinkPr
 }
 
 /** For an edit: the previews of the links that the new body still has. The others' pictures go. */
-export function keepPreviews(context: ApplyContext, row: MessageRow, body: string) {
+export function keepPreviews(context: ApplyContext, row: MessageRow, text: MessageText) {
   if (!row.previews?.length) return row.previews;
-  const links = previewsOf(row).filter(({ url }) => body.includes(url));
+  const links = previewsOf(row).filter(({ url }) => hasLink(text, url));
   dropPictures(context, row, links);
   return LinkPreviews.encode({ links }).finish();
 }
@@ -174,7 +181,7 @@ export const messagesWithLinks = internalRead(
 /** Undefined if it wants no previews any more. `done` are the links that have one. */
 export const linkingMessage = internalRead("linkingMessage", (rows, { id }: { id: number }) => {
   const row = wanting(rows, id);
-  return row && { body: row.body, done: previewsOf(row).map(({ url }) => url) };
+  return row && { body: row.body, exact: row.exact, done: previewsOf(row).map(({ url }) => url) };
 });
 
 export const LINK_PREVIEWS_FEATURE: Feature = {

@@ -67,14 +67,14 @@ const suggestPeople = read("suggestPeople", {
 });
 
 const checkMentions = read("checkMentions", {
-  answer(context, asker, { roomId, body }) {
+  answer(context, asker, { roomId, body, exact }) {
     const { room, role } = readableRoom(context, roomId, asker);
     const find = (key: string) => {
       const account = context.accountByKey(key);
       if (knows(context, asker, account)) return account;
       return asker.guest ? undefined : context.db.get(USER_GROUP_BY_NAME, key)?.id;
     };
-    const found = namedIn(body.slice(0, LIMITS.bodyBytesMax), find);
+    const found = namedIn({ body: body.slice(0, LIMITS.bodyBytesMax), exact }, find);
     const people = found.people.filter((one) => typeof one !== "number");
     const groupIds = found.people.filter((one) => typeof one === "number");
     const called = groupPeopleIn(context, roomId, groupIds);

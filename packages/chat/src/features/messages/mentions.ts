@@ -3,7 +3,7 @@
 // must repeat (P2), so nodes of two versions may differ in them. Apply keeps those who are members.
 // A message shows the same mentions whether or not somebody has blocked its author.
 import { LIMITS, type MentionedNames, MentionList, type SendCommand } from "@parley/protocol";
-import { hasMentionSign, namedIn, ROOM_WORDS } from "@parley/protocol/text";
+import { hasMentionSign, type MessageText, namedIn, ROOM_WORDS } from "@parley/protocol/text";
 import type { AccessCache } from "../../access-cache.ts";
 import type { Feature } from "../../feature.ts";
 import { keptAfterAccount } from "../../feature.ts";
@@ -39,15 +39,16 @@ export interface Mentions {
 export const NO_MENTIONS: Mentions = { mentionIds: [], mentionsRoom: false };
 
 /** Finds nobody until the state version has mentions. */
-export function mentionsIn(body: string, accessCache: AccessCache): Mentions {
-  if (!hasMentionSign(body) || accessCache.stateVersion < STATE_VERSION_0_1_0) return NO_MENTIONS;
+export function mentionsIn(text: MessageText, accessCache: AccessCache): Mentions {
+  if (!hasMentionSign(text.body) || accessCache.stateVersion < STATE_VERSION_0_1_0)
+    return NO_MENTIONS;
   let groups: ReadonlyMap<string, number> | undefined;
   const groupOf = (key: string) => {
     groups ??= new Map([...CACHED_USER_GROUPS.in(accessCache)].map(([id, it]) => [it.nameKey, id]));
     return groups.get(key);
   };
   const find = (key: string) => accessCache.accountByKey(key)?.accountId ?? groupOf(key);
-  const { people, isRoom } = namedIn(body, find);
+  const { people, isRoom } = namedIn(text, find);
   return { mentionIds: [...new Set(people)].slice(0, LIMITS.mentionsMax), mentionsRoom: isRoom };
 }
 

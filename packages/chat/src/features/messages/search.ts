@@ -8,6 +8,7 @@ import {
   type SearchNote,
   type SearchRequest,
 } from "@parley/protocol";
+import { searchedTextOf } from "@parley/protocol/text";
 import type { Feature } from "../../feature.ts";
 import { read } from "../../operation.ts";
 import { matchesIn } from "../../search/buckets.ts";
@@ -68,7 +69,7 @@ const SIFT = query<[id: number, roomId: number]>(
    AND +room_id IN (SELECT value FROM json_each(?))
    AND (? OR +author_id IN (SELECT value FROM json_each(?))) AND (? OR mentions IS NOT NULL)
    AND (octet_length(body) > ${PLAIN_BYTES_MAX} OR octet_length(body) > length(body)
-     OR ? AND attachments IS NOT NULL OR ${LIKE} AND ${LIKE} AND ${LIKE})
+     OR exact OR ? AND attachments IS NOT NULL OR ${LIKE} AND ${LIKE} AND ${LIKE})
    ORDER BY id DESC`,
 );
 const LOOK = query<number[]>(
@@ -241,16 +242,26 @@ function findPage(
     lastId = id;
     const found = isEligible(context, id, search) && context.db.get(MESSAGE, id);
     if (!found) continue;
-    const text = search.hasFileNames ? withFileNames(found.row) : found.row.body;
+    const text = search.hasFileNames ? withFileNames(found.row) : searchedTextOf(found.row);
     characters += text.length;
     const ranges = hasTags(found.row, search) ? findPhrases(text, search.query.phrases) : undefined;
     if (ranges === undefined || search.query.excluded.some((one) => findPhrases(text, [one])))
       continue;
     // One more than asked for says that there is another page.
     if (hits.length === size) return { hits, nextBeforeId: hits.at(-1)?.message?.id ?? 0 };
-    hits.push({ message: found.message, ...splitRanges(found.row, ranges) });
+    hits.push(
+      withRangesInBody({ message: found.message, ...splitRanges(found.row, ranges) }, search.query),
+    );
   }
   return { hits, nextBeforeId: end.beforeId };
+}
+
+/** The matches of an exact message were found in its words. Older clients mark them in its body. */
+function withRangesInBody(hit: SearchHit, { phrases }: SearchQuery): SearchHit {
+  const { message, ranges } = hit;
+  if (!message?.exact) return hit;
+  const inPlainText = { text: searchedTextOf(message), ranges };
+  return { ...hit, ranges: findPhrases(message.body, phrases) ?? [], inPlainText };
 }
 
 /** Where the next page begins, if there was too much to ask or sift; otherwise 0. */

@@ -39,7 +39,7 @@ export function keywordPlaces(context: ReadContext, asker: Asker): KeywordPlace[
       threadRootSeq > 0
         ? activeFollow(context, member, threadRootSeq) !== undefined
         : isMentioned(message, accountId) || quotedBy(context, message) === accountId;
-    if (isListedOtherwise || message.imported || !hasKeyword(message.body, keywords)) continue;
+    if (isListedOtherwise || message.imported || !hasKeyword(message, keywords)) continue;
     const key = `${roomId} ${threadRootSeq}`;
     const place = places.get(key) ?? { roomId, threadRootSeq, newest: { id, seq }, unread: [] };
     places.set(key, place);

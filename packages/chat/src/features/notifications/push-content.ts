@@ -1,5 +1,8 @@
 // What a push says, and the notices that take its place when a device has had too many.
-import { isResting, type Occasion, type ServerText } from "@parley/protocol";
+import { isResting, type Message, type Occasion, type ServerText } from "@parley/protocol";
+import { withoutButtons } from "@parley/protocol/cards";
+import { lineOf, type MessageText } from "@parley/protocol/text";
+import { onePer } from "../../collections.ts";
 import { isDirect, isGroup } from "../../state/access.ts";
 import type { ReadContext } from "../../state/context.ts";
 import type { RoomRow } from "../../state/tables.ts";
@@ -94,12 +97,30 @@ function payloadOf(context: ReadContext, { to, room, revision, occasion }: Wante
     const { english: text, id: textId } = texts.pushAdded;
     return JSON.stringify({ ...place, seq: 0, threadRootSeq: 0, text, textId, tag });
   }
-  const { seq, threadRootSeq, body, attachments } = occasion.message;
-  const text = to.hideText ? "" : body || attachments.map(({ name }) => name).join(", ");
-  return JSON.stringify({ ...place, seq, threadRootSeq, text: shortened(text) });
+  const { seq, threadRootSeq } = occasion.message;
+  const words = to.hideText ? { text: "" } : wordsOfMessage(occasion.message);
+  return JSON.stringify({ ...place, seq, threadRootSeq, ...words });
 }
 
-export function shortened(text: string): string {
+/** The service worker takes the marks out of `text`, unless it `isPlain`. */
+export interface PushedText {
+  readonly text: string;
+  readonly isPlain?: true;
+}
+
+/** A message may go to thousands of devices. */
+const wordsOfMessage = onePer((message: Message): PushedText => {
+  const names = message.attachments.map(({ name }) => name).join(", ");
+  return toPushedText(message.body === "" ? { body: names } : withoutButtons(message));
+});
+
+export function toPushedText(text: MessageText): PushedText {
+  return text.exact
+    ? { text: shortened(lineOf(text)), isPlain: true }
+    : { text: shortened(text.body) };
+}
+
+function shortened(text: string): string {
   const start = text.slice(0, TEXT_LENGTH_MAX).replace(/\p{Surrogate}$/u, "");
   return start === text ? text : `${start}…`;
 }

@@ -1,11 +1,13 @@
 // The pushes of reminders that came due, and of scheduled messages that could not be sent.
 import { isResting, type LaterItem, untranslated } from "@parley/protocol";
+import { withoutButtons } from "@parley/protocol/cards";
+import type { MessageText } from "@parley/protocol/text";
 import { blockedIds } from "../../state/access.ts";
 import type { ReadContext } from "../../state/context.ts";
 import { LATER, laterView } from "../messages/index.ts";
 import { notificationSettingsOf } from "./notifications.ts";
 import { isSignedIn, PUSH_SUBSCRIPTIONS, UNREAD_PUSHES_MAX } from "./push.ts";
-import { type DuePush, noticeWords, shortened } from "./push-content.ts";
+import { type DuePush, noticeWords, toPushedText } from "./push-content.ts";
 import type { PushRange } from "./push-due.ts";
 import { texts } from "./texts.ts";
 
@@ -29,7 +31,9 @@ export function laterPushes(
     if (isResting({ settings, pausedUntilMs: to.quietUntilMs }, row.dueAtMs)) return [];
     const item = laterView(context, row);
     const title = item.isMessage ? texts.pushNotSent : texts.pushReminder;
-    const own = to.hideText ? "" : shortened(textOf(context, to.accountId, item));
+    const { text: own, isPlain } = toPushedText(
+      to.hideText ? { body: "" } : textOf(context, to.accountId, item),
+    );
     // It has the form of a direct message in room 0, which older service workers can show too.
     const payload = JSON.stringify({
       roomId: 0,
@@ -38,14 +42,19 @@ export function laterPushes(
       room: "",
       isGroup: false,
       isLater: true,
+      isPlain,
       ...noticeWords(title, own === "" ? texts.pushOpen : untranslated(own)),
     });
     return { to, messageId, topic: `later ${row.id}`, payload };
   });
 }
 
-function textOf(context: ReadContext, accountId: number, { text, about }: LaterItem): string {
+function textOf(
+  context: ReadContext,
+  accountId: number,
+  { text, exact, about }: LaterItem,
+): MessageText {
   const account = context.account(accountId);
   const isShown = about && account && !blockedIds(account).includes(about.authorId);
-  return text || (isShown ? about.body : "");
+  return text === "" && isShown ? withoutButtons(about) : { body: text, exact };
 }

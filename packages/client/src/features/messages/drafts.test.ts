@@ -1,23 +1,38 @@
-import { type Draft, type Event, SINCE_0_4_0 } from "@parley/protocol";
+import { type Draft, type DraftFile, type Event, SINCE_0_4_0, SINCE_0_5_0 } from "@parley/protocol";
+import { plainTextOf } from "@parley/protocol/text";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { team } from "../../../../chat/test/support/team.ts";
 import type { EventFeed } from "../../views/event-feed.ts";
 import { Listeners } from "../../waiting.ts";
-import { type DraftStore, DraftSync, mergedDraft } from "./drafts.ts";
+import { mergedDraft } from "./draft-merge.ts";
+import { type DraftStore, DraftSync } from "./drafts.ts";
 
 /** Three devices of one account on a real chat. Their clocks stand still: they save when told. */
-async function devices() {
+async function devices(stateVersion = SINCE_0_5_0) {
   const { ann } = await team();
   const place = { roomId: await ann.room("hall", 1), threadRootSeq: 0 };
   const start = async (deviceId: string) => {
-    const device = { text: "", link: "up", saves: 0, base: undefined as Draft | undefined };
+    const device = {
+      text: "",
+      exact: false,
+      files: [] as DraftFile[],
+      isOld: false,
+      link: "up",
+      saves: 0,
+      base: undefined as Draft | undefined,
+    };
     const [events, resets] = [new Listeners<readonly Event[]>(), new Listeners<void>()];
     const store: DraftStore = {
       deviceId,
       places: () => [place],
-      get: () => ({ text: device.text, replyToSeq: 0 }),
-      set: (_, { text }) => Object.assign(device, { text }),
+      get: () => ({
+        text: device.text,
+        replyToSeq: 0,
+        ...(!device.isOld && { exact: device.exact, attached: { files: device.files } }),
+      }),
+      set: (_, { text, exact = false, attached }) =>
+        Object.assign(device, { text, exact, files: attached?.files }),
       baseOf: () => device.base,
       setBase: (_, base) => Object.assign(device, { base }),
     };
@@ -28,7 +43,7 @@ async function devices() {
       if (device.link === "lossy" && name === "saveDraft") throw new Error("The answer is lost.");
       return response;
     };
-    const client = { call, stateVersion: SINCE_0_4_0, onState: () => () => {} };
+    const client = { call, stateVersion, onState: () => () => {} };
     const feed: EventFeed = {
       onEvents: (listener) => events.listen(listener),
       onReset: (listener) => resets.listen(listener),
@@ -123,4 +138,48 @@ test("changes to different lines both apply, and double nothing", () => {
   const base = "Agenda\n- budget\n\n- hiring\nThanks";
   const merged = mergedDraft(base, `${base} all`, base.replace("Agenda", "Monday"));
   expect(merged).toBe("Monday\n- budget\n\n- hiring\nThanks all");
+});
+
+const file = (name: string) => ({ clientFileId: name, name, size: 1, atMs: 1 });
+const signed = () => ({ text: "**to**day", exact: true, files: [file("contract.pdf")] });
+
+test("a draft follows with its flag and its files, and they leave with it", async () => {
+  const [desk, phone] = await devices();
+  await Object.assign(phone, signed()).save();
+  await desk.catchUp();
+  expect(desk).toMatchObject(signed());
+  await Object.assign(desk, { text: "", exact: false, files: [] }).save();
+  phone.files.push(file("annex.pdf"));
+  await phone.catchUp();
+  expect(phone).toMatchObject({ text: "", files: [file("annex.pdf")] });
+});
+
+test("an exact draft and an ordinary one merge, and each keeps its meaning", async () => {
+  const [desk, phone] = await devices();
+  await Object.assign(phone, signed()).save();
+  desk.type("2**3**4 in C:\\*");
+  await desk.catchUp();
+  const lines = plainTextOf({ body: desk.text, exact: desk.exact }).split(/\n+/);
+  expect(lines).toEqual(["2**3**4 in C:\\*", "today"]);
+});
+
+test("a store that keeps only the text takes nothing away, and gets the rest later", async () => {
+  const [desk, phone] = await devices();
+  await Object.assign(phone, signed()).save();
+  await Object.assign(desk, { isOld: true }).catchUp();
+  await desk.save();
+  expect(desk.saves).toBe(0);
+  const base = { ...desk.base, exact: undefined, attached: undefined };
+  await Object.assign(desk, { isOld: false, exact: false, files: [], base }).catchUp();
+  expect(desk).toMatchObject(signed());
+});
+
+test("before the upgrade, an exact text and files stay on their device", async () => {
+  const [desk, phone] = await devices(SINCE_0_4_0);
+  await Object.assign(phone, signed()).save();
+  expect(phone.saves).toBe(0);
+  await Object.assign(phone, { text: "today", exact: false }).save();
+  await desk.catchUp();
+  expect(desk).toMatchObject({ text: "today", files: [] });
+  expect(phone.files).toHaveLength(1);
 });

@@ -1,14 +1,24 @@
 // Keeps a device's drafts the same as the account's. The device's own copy is the one that is
 // edited, so writing needs no connection. It is saved in pauses, never for a key.
-import { type Draft, LIMITS, ParleyError, type Reason, SINCE_0_4_0 } from "@parley/protocol";
+import {
+  type Draft,
+  type DraftFile,
+  LIMITS,
+  ParleyError,
+  type Reason,
+  SINCE_0_4_0,
+  SINCE_0_5_0,
+} from "@parley/protocol";
 import type { ParleyClient } from "../../client.ts";
 import { platformClock } from "../../platform.ts";
 import type { Clock, Timer } from "../../ports.ts";
 import type { EventFeed } from "../../views/event-feed.ts";
 import { View } from "../../views/observable.ts";
+import { areSameFiles, isSameText, mergedFiles, mergedText } from "./draft-merge.ts";
 
 export type DraftPlace = Pick<Draft, "roomId" | "threadRootSeq">;
-export type DraftContent = Pick<Draft, "text" | "replyToSeq">;
+/** A store that keeps `exact` or `attached` always gives it, also if it is false or empty. */
+export type DraftContent = Pick<Draft, "text" | "replyToSeq" | "exact" | "attached">;
 
 /**
  * Another device has changed a draft that has changes here too. "merged": it now has both.
@@ -20,7 +30,7 @@ export type DraftConflict = "merged" | "ended";
 export interface DraftStore {
   /** Ends with the store's contents, since it vouches that they include this device's saves. */
   readonly deviceId: string;
-  /** Those with a text or a base. */
+  /** Those with a text, a file or a base. */
   places(): readonly DraftPlace[];
   get(place: DraftPlace): DraftContent;
   set(place: DraftPlace, content: DraftContent, conflict: DraftConflict | undefined): void;
@@ -40,6 +50,7 @@ const LASTING: readonly Reason[] = [
   "BANNED",
   "NOT_A_MEMBER",
 ];
+const NO_DRAFT = { text: "", replyToSeq: 0, revision: 0 };
 const encoder = new TextEncoder();
 
 export class DraftSync extends View {
@@ -53,7 +64,9 @@ export class DraftSync extends View {
 
   constructor(client: ParleyClient, feed: EventFeed, store: DraftStore, clock = platformClock) {
     super();
-    [this.#client, this.#store, this.#clock] = [client, store, clock];
+    this.#client = client;
+    this.#store = store;
+    this.#clock = clock;
     this.onClose.push(
       feed.onEvents((events) => {
         for (const { event } of events) if (event?.$case === "draft") this.#hear(event.value);
@@ -74,7 +87,8 @@ export class DraftSync extends View {
 
   /** Call it after each change in the store. A draft that was sent leaves other devices at once. */
   edited(place: DraftPlace): void {
-    const isGone = this.#store.get(place).text === "" && this.#store.baseOf(place)?.text;
+    const base = this.#store.baseOf(place) ?? NO_DRAFT;
+    const isGone = !isEmpty(base) && isEmpty(this.#store.get(place));
     this.#saveAfter(isGone ? 0 : PAUSE_MS);
   }
 
@@ -116,13 +130,32 @@ export class DraftSync extends View {
     }
   }
 
+  /** What a store does not keep stays as the account has it. */
+  #own(place: DraftPlace): DraftContent {
+    const base = this.#store.baseOf(place);
+    const { text, replyToSeq, exact, attached = base?.attached } = this.#store.get(place);
+    return { text, replyToSeq, exact: exact ?? (text === base?.text && base.exact), attached };
+  }
+
+  /** What the servers can take of it, unless they have that already. */
+  #unsaved(place: DraftPlace): DraftContent | undefined {
+    const mine = this.#own(place);
+    const isUpgraded = this.#client.stateVersion >= SINCE_0_5_0;
+    const base = this.#store.baseOf(place) ?? NO_DRAFT;
+    const files = filesOf(isUpgraded ? mine : base).slice(0, LIMITS.unsentFilesPerAccountMax);
+    const content = { ...mine, attached: { files } };
+    const isTooLong = encoder.encode(mine.text).length > LIMITS.bodyBytesMax;
+    if (isTooLong || (mine.exact && !isUpgraded)) return undefined;
+    return isSameContent(content, base) ? undefined : content;
+  }
+
   async #saveAt(place: DraftPlace): Promise<void> {
-    const store = this.#store;
-    const [mine, base] = [store.get(place), store.baseOf(place)];
-    if (this.#isClosed || isSaved(mine, base)) return;
-    if (encoder.encode(mine.text).length > LIMITS.bodyBytesMax) return;
-    const draft = { ...place, ...mine, deviceId: store.deviceId };
-    const request = { ...draft, baseRevision: base?.revision ?? 0 };
+    const mine = this.#unsaved(place);
+    if (this.#isClosed || mine === undefined) return;
+    const base = this.#store.baseOf(place) ?? NO_DRAFT;
+    const draft = { ...place, ...mine, deviceId: this.#store.deviceId };
+    const attached = areSameFiles(filesOf(mine), filesOf(base)) ? undefined : mine.attached;
+    const request = { ...draft, attached, baseRevision: base.revision };
     const answer = await this.#client.call("saveDraft", request).catch(unlessLasting);
     if (answer === undefined || this.#isClosed) return;
     if (answer.saved) return this.#hear({ ...draft, revision: answer.revision });
@@ -132,19 +165,26 @@ export class DraftSync extends View {
 
   #hear(theirs: Draft): void {
     const store = this.#store;
-    const [mine, base] = [store.get(theirs), store.baseOf(theirs)];
-    if (theirs.revision <= (base?.revision ?? 0)) return;
-    if (theirs.deviceId !== store.deviceId) {
-      const text = mergedDraft(base?.text ?? "", mine.text, theirs.text);
-      const { replyToSeq } = text === theirs.text ? theirs : mine;
-      const isMerged = text !== mine.text && text !== theirs.text;
-      const isEnded = theirs.text === "" && text !== "" && Boolean(base?.text);
-      const conflict = isMerged ? "merged" : isEnded ? "ended" : undefined;
-      if (text + mine.text !== "") store.set(theirs, { text, replyToSeq }, conflict);
-    }
+    const base = store.baseOf(theirs) ?? NO_DRAFT;
+    // A client of 0.4.0 has stored it without its flag and its files.
+    const isPartial = theirs.revision === base.revision && !isSameContent(theirs, base);
+    if (theirs.revision <= base.revision && !isPartial) return;
+    if (theirs.deviceId !== store.deviceId || isPartial) this.#merge(base, theirs);
     store.setBase(theirs, theirs);
     // Its own save may arrive after the text was sent.
-    if (!isSaved(store.get(theirs), theirs)) this.edited(theirs);
+    if (this.#unsaved(theirs)) this.edited(theirs);
+  }
+
+  #merge(base: DraftContent, theirs: Draft): void {
+    const mine = this.#own(theirs);
+    const { text, exact } = mergedText(base, mine, theirs);
+    const files = mergedFiles(filesOf(base), filesOf(mine), filesOf(theirs));
+    const { replyToSeq } = text === theirs.text ? theirs : mine;
+    const merged = { text, exact, replyToSeq, attached: { files } };
+    const isMerged = text !== mine.text && text !== theirs.text;
+    const isEnded = theirs.text === "" && base.text !== "" && !isSameContent(merged, theirs);
+    const conflict = isMerged ? "merged" : isEnded ? "ended" : undefined;
+    if (!isEmpty(merged) || !isEmpty(mine)) this.#store.set(theirs, merged, conflict);
   }
 }
 
@@ -157,24 +197,15 @@ function isSamePlace(one: DraftPlace, other: DraftPlace): boolean {
   return one.roomId === other.roomId && one.threadRootSeq === other.threadRootSeq;
 }
 
-function isSaved({ text, replyToSeq }: DraftContent, base: Draft | undefined): boolean {
-  return text === (base?.text ?? "") && (text === "" || replyToSeq === base?.replyToSeq);
+function filesOf({ attached }: DraftContent): readonly DraftFile[] {
+  return attached?.files ?? [];
 }
 
-/** If both have changed `base`, each side's new lines are kept, and neither's removed ones. */
-export function mergedDraft(base: string, mine: string, theirs: string): string {
-  if (mine === base) return theirs;
-  if (theirs === base || mine.startsWith(theirs)) return mine;
-  if (theirs.startsWith(mine)) return theirs;
-  const [before, others] = [new Set(base.split("\n")), theirs.split("\n")];
-  const isKept = (line: string) => line === "" || !before.has(line) || others.includes(line);
-  const lines = mine.split("\n").filter(isKept);
-  // From the end, each of their new lines goes before the one that follows it in their text.
-  let at = lines.length;
-  for (const line of others.toReversed()) {
-    const found = at === 0 ? -1 : lines.lastIndexOf(line, at - 1);
-    if (found >= 0) at = found;
-    else if (!before.has(line) && !lines.includes(line)) lines.splice(at, 0, line);
-  }
-  return lines.join("\n");
+function isEmpty(draft: DraftContent): boolean {
+  return draft.text === "" && filesOf(draft).length === 0;
+}
+
+function isSameContent(one: DraftContent, other: DraftContent): boolean {
+  const hasSameReply = isEmpty(one) || one.replyToSeq === other.replyToSeq;
+  return isSameText(one, other) && hasSameReply && areSameFiles(filesOf(one), filesOf(other));
 }

@@ -11,7 +11,11 @@ const LEAD = 40;
 const LENGTH = 200;
 
 /** One line around a hit's first match, with `…` where text is omitted. */
-export function snippetOf({ message, ranges }: SearchHit, length = LENGTH): readonly SnippetPart[] {
+export function snippetOf(
+  { message, ranges, inPlainText }: SearchHit,
+  length = LENGTH,
+): readonly SnippetPart[] {
+  if (inPlainText) return partsOf(inPlainText.text, inPlainText.ranges, length);
   return partsOf(message?.body ?? "", ranges, length);
 }
 

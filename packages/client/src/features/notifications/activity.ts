@@ -214,7 +214,7 @@ export class ActivityList extends ObservableValue<ActivityPages> {
     const { sync, accountId, isThreads, uncountedOnly } = this.#options;
     const { roomId, threadRootSeq, authorId } = message;
     const keywords = this.#options.settings?.getSnapshot().keywords ?? [];
-    if (authorId !== accountId && hasKeyword(message.body, keywords)) return true;
+    if (authorId !== accountId && hasKeyword(message, keywords)) return true;
     if (uncountedOnly) return false;
     const room = sync.rooms.getSnapshot().rooms.find(({ id }) => id === roomId);
     if (room === undefined) return false;

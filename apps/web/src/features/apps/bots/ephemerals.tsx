@@ -57,7 +57,7 @@ function StatusRow({ ephemeral, room }: { readonly ephemeral: Ephemeral; readonl
 
 function EphemeralRow({ ephemeral }: { readonly ephemeral: Ephemeral }) {
   const ephemerals = ephemeralsOf(useChat());
-  const { botId, bot, body, card, roomId } = ephemeral;
+  const { botId, bot, card, roomId } = ephemeral;
   const row = useRef<HTMLElement>(null);
   useEffect(() => void row.current?.scrollIntoView({ block: "nearest" }), []);
   return (
@@ -72,7 +72,7 @@ function EphemeralRow({ ephemeral }: { readonly ephemeral: Ephemeral }) {
         />
       </header>
       <div className="body" dir="auto">
-        {card ? <CardView {...{ card, roomId, ephemeral }} /> : <Markdown text={body} />}
+        {card ? <CardView {...{ card, roomId, ephemeral }} /> : <Markdown text={ephemeral} />}
       </div>
     </article>
   );

@@ -1,15 +1,23 @@
-import { type DraftPlace, type DraftStore, DraftSync } from "@parley/client/browser";
+import {
+  type DraftFile,
+  type DraftPlace,
+  type DraftStore,
+  DraftSync,
+} from "@parley/client/browser";
 import { useEffect } from "react";
+import { type ArrivedStore, arrivedStore } from "../../../chat/arrived.ts";
 import type { Chat } from "../../../chat/chat.ts";
 import {
   deviceIdOf,
   editedDraft,
   placesOfBases,
   placesOfDrafts,
+  placesOfFiles,
   savedDraft,
   tellOfKept,
 } from "../../../chat/local-storage.ts";
 import { perChat } from "../../../chat/per-chat.ts";
+import { inOrder } from "../../../chat/uploads.ts";
 import type { DeferredAdditions } from "../../../core/feature.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { placeName } from "../../../ui/format.ts";
@@ -36,13 +44,20 @@ function KeepDrafts() {
 
 function storeOf({ scope, sync, accountId }: Chat): DraftStore {
   const at = ({ roomId, threadRootSeq }: DraftPlace) => savedDraft(scope, roomId, threadRootSeq);
+  const filesAt = (place: DraftPlace) => arrivedStore(scope, place.roomId, place.threadRootSeq);
   return {
     deviceId: deviceIdOf(scope),
-    places: () => [...placesOfDrafts(scope), ...placesOfBases(scope)],
-    get: (place) => ({ text: at(place).get(), replyToSeq: at(place).replyTo.get() }),
-    set(place, { text, replyToSeq }, conflict) {
+    places: () => [...placesOfDrafts(scope), ...placesOfFiles(scope), ...placesOfBases(scope)],
+    get(place) {
+      const { body: text, exact } = at(place).get();
+      const attached = { files: draftFilesIn(filesAt(place)) };
+      return { text, exact, replyToSeq: at(place).replyTo.get(), attached };
+    },
+    set(place, { text, exact, replyToSeq, attached }, conflict) {
       const saved = at(place);
-      saved.set(text);
+      saved.set({ body: text, exact });
+      replaceDraftFiles(filesAt(place), attached?.files ?? []);
+      tellOfKept(`${saved.key}:files:`);
       saved.replyTo.set(replyToSeq);
       tellOfKept(`${saved.key}:reply`);
       const room = conflict && sync.rooms.getSnapshot().rooms.find(({ id }) => id === place.roomId);
@@ -56,4 +71,18 @@ function storeOf({ scope, sync, accountId }: Chat): DraftStore {
     baseOf: (place) => at(place).base.get(),
     setBase: (place, base) => at(place).base.set(base),
   };
+}
+
+function draftFilesIn(store: ArrivedStore): DraftFile[] {
+  return store
+    .load()
+    .flatMap(({ isSent, atMs, ...file }) => (isSent ? [] : { ...file, atMs: Math.floor(atMs) }));
+}
+
+function replaceDraftFiles(store: ArrivedStore, files: readonly DraftFile[]): void {
+  const gone = new Set(draftFilesIn(store).map(({ clientFileId }) => clientFileId));
+  for (const [at, file] of files.entries()) {
+    if (!gone.delete(file.clientFileId)) store.add({ ...file, atMs: inOrder(file.atMs, at) });
+  }
+  for (const id of gone) store.remove(id);
 }

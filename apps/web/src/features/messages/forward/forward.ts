@@ -1,10 +1,9 @@
 // A forward is a message that quotes the original, links to it, and has copies of its files.
-import { type Attachment, asQuote, LIMITS, type Message, type Room } from "@parley/client/browser";
+import { type Attachment, LIMITS, type Message, type Room } from "@parley/client/browser";
 import { contentOf, downloadPreview, downloadStream, uploadStream } from "@parley/client/files";
-import { cutToBytes } from "@parley/protocol/cards";
+import { parse, quoteWithSource, writeWithin } from "@parley/protocol/text";
 import type { Chat } from "../../../chat/chat.ts";
 import { bodyOf } from "../../../core/composer/body.ts";
-import { bytesOf } from "../../../ui/format.ts";
 import { pathOf } from "../../../ui/route.ts";
 import { t } from "./texts.ts";
 
@@ -25,13 +24,12 @@ export async function forward(chat: Chat, what: Forward, signal: AbortSignal): P
   for (const file of message.attachments) files.push(await copyOf(chat, file, signal));
   const comment = await bodyOf(chat, room, what.comment.trim());
   signal.throwIfAborted();
-  const from = t("forward.from", { name: author.replace(/[[\]]/g, "") });
+  const from = t("forward.from", { name: author });
   const path = pathOf({ ...message, thread: message.threadRootSeq });
-  const quote = asQuote(`[${from}](${path})\n\n${message.body}`);
   // The quotation comes last, so that its files stand under it.
-  const start = comment && `${comment}\n\n`;
-  const body = start + cutToBytes(quote, LIMITS.bodyBytesMax - bytesOf(start));
-  await chat.client.enqueue(room.id, body, files.length > 0 ? { files } : {}).stored;
+  const tree = [...parse(comment), quoteWithSource(message, from, path)];
+  const text = writeWithin(tree, LIMITS.bodyBytesMax);
+  await chat.client.enqueue(room.id, text, files.length > 0 ? { files } : {}).stored;
 }
 
 async function copyOf({ client }: Chat, file: Attachment, signal: AbortSignal) {

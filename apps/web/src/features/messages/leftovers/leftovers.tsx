@@ -1,6 +1,7 @@
 // Lets the user copy text that can't be sent: it belongs to another account, another cluster, or a
 // room they have left.
 import { deleteOutbox, leftovers, outboxName } from "@parley/client/browser";
+import { typedFormOf } from "@parley/protocol/text";
 import { useState } from "react";
 import { draftsOfOthers, forgetOthers } from "../../../chat/local-storage.ts";
 import { useChat, useOutbox, useRooms } from "../../../ui/chat-context.ts";
@@ -28,7 +29,7 @@ function OfOthers() {
   const unsent = found
     .flatMap(({ items }) => items)
     .filter(({ withdrawal }) => withdrawal === undefined);
-  const texts = [...unsent.map(({ body }) => body), ...drafts];
+  const texts = [...unsent.map(typedFormOf), ...drafts];
   const forget = async () => {
     await Promise.all(found.map(({ name }) => deleteOutbox(name).catch(() => {})));
     forgetOthers(chat.scope);
@@ -53,7 +54,7 @@ function OfGoneRooms() {
   const items = outbox.filter((item) => item.failure && !item.withdrawal && isGone(item.roomId));
   return (
     <KeptTexts
-      texts={items.map(({ body }) => body)}
+      texts={items.map(typedFormOf)}
       banner={t("leftovers.gone", { count: items.length })}
       why={t("leftovers.goneWhy")}
       onForget={() => {

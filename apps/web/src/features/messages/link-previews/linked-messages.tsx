@@ -12,12 +12,16 @@ const LINKS_MAX = 3;
 /** A room that the reader is not in sends no events. */
 const REFRESH_MS = 5 * 60_000;
 
-export function LinkedMessages({ message: { body, authorId } }: { readonly message: Message }) {
+export function LinkedMessages({
+  message: { body, exact, authorId },
+}: {
+  readonly message: Message;
+}) {
   const { client } = useChat();
   if (useBlocked().has(authorId) || !body.includes("/r/")) return null;
   const hosts = [location.host, ...client.state.pages.map((page) => page.replace(/^.*:\/\//, ""))];
   const places = new Map<string, { roomId: number; seq: number }>();
-  for (const url of linksIn(body)) {
+  for (const url of linksIn({ body, exact })) {
     const [, host = "", path = ""] = /^https?:\/\/([^/]+)(.*)$/i.exec(url) ?? [];
     const { roomId, seq } = parseRoute(path);
     if (hosts.includes(host) && seq > 0) places.set(`${roomId} ${seq}`, { roomId, seq });

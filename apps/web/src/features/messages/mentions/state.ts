@@ -10,7 +10,7 @@ export type Missed = CallResult<"checkMentions"> & {
   readonly isScheduled: boolean;
 };
 
-type Written = Pick<Message, "roomId" | "threadRootSeq" | "body">;
+type Written = Pick<Message, "roomId" | "threadRootSeq" | "body" | "exact">;
 
 /** The latest message with a problem, for each room and thread. It stays until it is dismissed. */
 class Unreached extends Store {
@@ -28,9 +28,14 @@ class Unreached extends Store {
   }
 
   /** Never rejects: an older server can't tell. */
-  async check({ roomId, threadRootSeq, body }: Written, isScheduled: boolean): Promise<void> {
+  async check(
+    { roomId, threadRootSeq, body, exact }: Written,
+    isScheduled: boolean,
+  ): Promise<void> {
     if (!hasMentionSign(body)) return;
-    const missed = await this.#client.call("checkMentions", { roomId, body }).catch(() => {});
+    const missed = await this.#client
+      .call("checkMentions", { roomId, body, exact })
+      .catch(() => {});
     if (!missed) return;
     const count = missed.outsiders.length + missed.deactivated.length + missed.excessCount;
     if (count > 0 || missed.roomRefused)

@@ -11,7 +11,7 @@ import { useChat, useRooms } from "../../../ui/chat-context.ts";
 import { placeName } from "../../../ui/format.ts";
 import { useStore } from "../../../ui/hooks.ts";
 import { Icon } from "../../../ui/icon.tsx";
-import { excerptOf } from "../../../ui/markdown/markdown.tsx";
+import { directionOfExcerpt, excerptOf } from "../../../ui/markdown/markdown.tsx";
 import { Button } from "../../../ui/parts.tsx";
 import { linkTo } from "../../../ui/route.ts";
 import { toast } from "../../../ui/toast.tsx";
@@ -53,7 +53,7 @@ function DraftCard({ room, threadRootSeq }: Draft) {
   const text = saved.get();
   const name = placeName(room, accountId);
   const discard = () => {
-    saved.set("");
+    saved.set({ body: "" });
     const action = { label: t("app.undo"), run: () => saved.prepend(text) };
     toast({ text: t("later.discarded"), action });
   };
@@ -66,7 +66,7 @@ function DraftCard({ room, threadRootSeq }: Draft) {
             {t(threadRootSeq > 0 ? "later.toThread" : "later.to", { name })}
           </a>
         </small>
-        <bdi>{excerptOf(text)}</bdi>
+        <bdi dir={directionOfExcerpt(text)}>{excerptOf(text)}</bdi>
       </div>
       <Button label={t("app.discard")} onClick={discard} />
     </li>

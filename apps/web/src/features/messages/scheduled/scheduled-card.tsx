@@ -1,5 +1,6 @@
 // One reminder or scheduled message, with what can be done about it.
 import type { LaterItem } from "@parley/client/browser";
+import { directionOf, typedFormOf } from "@parley/protocol/text";
 import { useRef, useState } from "react";
 import { Excerpt } from "../../../core/messages/excerpt.tsx";
 import { useChat, useServerNowMs } from "../../../ui/chat-context.ts";
@@ -79,7 +80,7 @@ function Scheduled({ item }: Pick<CardProps, "item">) {
   return (
     <>
       <div className="body">
-        <Markdown text={item.text} />
+        <Markdown text={{ body: item.text, exact: item.exact }} />
       </div>
       {item.fileNames.length > 0 && (
         <small>
@@ -94,7 +95,7 @@ function Scheduled({ item }: Pick<CardProps, "item">) {
 function Reminder({ item: { text, about, roomId } }: Pick<CardProps, "item">) {
   return (
     <>
-      {text !== "" && <p dir="auto">{text}</p>}
+      {text !== "" && <p dir={directionOf([text])}>{text}</p>}
       {about && (
         <a className="pick" {...linkTo(roomId, about.seq, about.threadRootSeq)}>
           <Excerpt message={about}>
@@ -108,7 +109,8 @@ function Reminder({ item: { text, about, roomId } }: Pick<CardProps, "item">) {
 }
 
 function Acts({ item, run, onEdit }: CardProps) {
-  const { id, text, isMessage, dueAtMs } = item;
+  const { id, isMessage, dueAtMs } = item;
+  const text = { body: item.text, exact: item.exact };
   const { client } = useChat();
   const open = useOpenDialog();
   const acts = useRef<HTMLDivElement>(null);
@@ -131,7 +133,7 @@ function Acts({ item, run, onEdit }: CardProps) {
         onClose={onClose}
       />
     ));
-  const copy = () => copyAndTell(text);
+  const copy = () => copyAndTell(typedFormOf(text));
   const question = { title: t("later.confirm"), text: excerptOf(text), action: t("later.delete") };
   const remove = async () => (await confirm(question)) && end("removeLater");
   return (
@@ -147,7 +149,7 @@ function Acts({ item, run, onEdit }: CardProps) {
           label={t("later.more")}
           items={[
             { icon: "edit", label: t("later.edit"), onSelect: () => onEdit(item) },
-            text !== "" && { icon: "copy", label: t("later.copy"), onSelect: copy },
+            text.body !== "" && { icon: "copy", label: t("later.copy"), onSelect: copy },
             { icon: "delete", label: t("later.delete"), isDanger: true, onSelect: remove },
           ]}
         />

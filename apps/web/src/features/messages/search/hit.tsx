@@ -7,6 +7,7 @@ import {
   type SnippetPart,
   snippetOf,
 } from "@parley/client/browser";
+import { withoutButtons } from "@parley/protocol/cards";
 import { lineOf } from "@parley/protocol/text";
 import { Excerpt } from "../../../core/messages/excerpt.tsx";
 import { Icon } from "../../../ui/icon.tsx";
@@ -56,17 +57,27 @@ const MATCH = /\ufdd0([^\ufdd0\ufdd1]*)\ufdd1/;
 /** A code fence's language. On one line, it would read as the first word of the code. */
 const LANGUAGE = /(?<=^ {0,3}(?:```|~~~)) ?[\w+#-]+(?=\r?\n(?!```))/gm;
 
+/** Without a card's buttons, if all matches come before them. */
+function shownBodyOf(message: Message, { ranges }: SearchHit): string {
+  const { body } = withoutButtons(message);
+  return body.startsWith(message.body.slice(0, ranges.at(-1)?.end ?? 0)) ? body : message.body;
+}
+
 export function wordsOfHit(hit: SearchHit): readonly SnippetPart[] {
+  if (hit.inPlainText) return snippetOf(hit);
   const { message, ranges } = hit;
   // Spaces keep the ranges in place. A language that was matched stays.
   const blank = (word: string, at: number) =>
     ranges.some(({ start, end }) => start < at + word.length && end > at)
       ? word
       : " ".repeat(word.length);
-  const blanked = message && { ...message, body: message.body.replace(LANGUAGE, blank) };
+  const blanked = message && {
+    ...message,
+    body: shownBodyOf(message, hit).replace(LANGUAGE, blank),
+  };
   const written = snippetOf({ message: blanked, ranges });
   const marked = written.map(({ text, isMatch }) => (isMatch ? OPEN + text + CLOSE : text));
-  const pieces = lineOf(marked.join("")).split(MATCH);
+  const pieces = lineOf({ body: marked.join("") }).split(MATCH);
   // The match may be in hidden text, such as a link's address.
   if (pieces.length === 1 && ranges.length > 0) return written;
   return pieces.map((text, at) => ({ text, isMatch: at % 2 === 1 }));

@@ -12,6 +12,7 @@ import { useName } from "../../../core/people/names.tsx";
 import { isolated } from "../../../text/catalogue.ts";
 import { useBlocked, useChat } from "../../../ui/chat-context.ts";
 import { peerOf, placeName } from "../../../ui/format.ts";
+import { directionOfExcerpt } from "../../../ui/markdown/markdown.tsx";
 import { useMentioned } from "../../../ui/markdown/mentioned.ts";
 import { lineFor, Summary } from "../../../ui/markdown/summary.tsx";
 import { rich, t } from "./texts.ts";
@@ -51,7 +52,7 @@ export function RootLine({ root }: { readonly root: Message | undefined }) {
   if (isBlocked) return <i className="root">{t("activity.rootBlocked")}</i>;
   return (
     <span className="root">
-      <bdi>
+      <bdi dir={directionOfExcerpt(root)}>
         <Words message={root} />
       </bdi>
     </span>
@@ -70,7 +71,7 @@ export function ItemLines({ item, room }: { item: ActivityItem; room: Room }) {
         <Fragment key={message.id}>
           {skipped > 0 && <small className="gap">{t("inbox.gap", { count: skipped })}</small>}
           <p>
-            <bdi>
+            <bdi dir={directionOfExcerpt(message)}>
               {isNamed && <Name id={message.authorId} username={message.author} />}{" "}
               <Words message={message} />
             </bdi>
@@ -83,7 +84,7 @@ export function ItemLines({ item, room }: { item: ActivityItem; room: Room }) {
   const [own] = messages;
   if (own === undefined) return <p>{rich("activity.added", { who })}</p>;
   const words = (
-    <bdi>
+    <bdi dir={directionOfExcerpt(own)}>
       <Words message={own} />
     </bdi>
   );

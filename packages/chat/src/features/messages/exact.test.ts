@@ -1,0 +1,79 @@
+import { expect, test } from "vitest";
+import { World } from "../../../test/support/server-world.ts";
+import { team } from "../../../test/support/team.ts";
+
+const EXACT = { body: "Pay **to**day", exact: true };
+
+async function hall() {
+  const people = await team();
+  const { ann } = people;
+  const roomId = await ann.room("hall", 1, "bob");
+  let count = 0;
+  const send = async (fields: object) =>
+    (await ann.call("send", { roomId, clientMessageId: `${count++}`, ...fields })).message;
+  const edit = async (fields: object) =>
+    (await ann.call("edit", { roomId, seq: 1, ...fields })).message;
+  return { ...people, roomId, send, edit };
+}
+
+test("events and history have the flag, and an ordinary message has no such field", async () => {
+  const { bob, roomId, send } = await hall();
+  const heard = await bob.listen("message");
+  await send(EXACT);
+  await send({ body: "plain", exact: false });
+  const expected = [EXACT, { exact: undefined }];
+  expect(await heard()).toMatchObject(expected);
+  expect((await bob.call("history", { roomId })).messages).toMatchObject(expected);
+});
+
+test.each([
+  ["without a flag keeps the form of an unchanged body", { body: EXACT.body }, true],
+  ["without a flag is read as its client shows it", { body: "Pay *now*" }, undefined],
+  ["can change the form alone", { ...EXACT, exact: false }, undefined],
+  ["can be exact", { body: "**n**ow", exact: true }, true],
+])("an edit %s: of a message, a scheduled one and a draft", async (_, text, exact) => {
+  const { world, ann, roomId, send, edit } = await hall();
+  await send(EXACT);
+  expect(await edit(text)).toMatchObject({ body: text.body, exact });
+
+  const dueAtMs = Math.floor(world.clock.wallMs()) + 600_000;
+  const { id } = await ann.call("scheduleMessage", { roomId, dueAtMs, ...EXACT });
+  await ann.call("editScheduled", { id, ...text });
+  expect((await ann.call("listLater")).items).toMatchObject([{ exact }]);
+  await ann.call("sendScheduled", { id });
+  expect((await ann.call("history", { roomId })).messages[1]).toMatchObject({ exact });
+
+  const attached = { files: [{ clientFileId: "a", name: "a.pdf", size: 1, atMs: 1 }] };
+  const first = await ann.call("saveDraft", { roomId, text: EXACT.body, exact: true, attached });
+  await ann.call("saveDraft", { roomId, ...text, text: text.body, baseRevision: first.revision });
+  expect((await ann.call("listDrafts")).drafts).toMatchObject([{ exact, attached }]);
+});
+
+test("mentions follow the tree", async () => {
+  const { bob, send } = await hall();
+  expect(await send({ body: "see`@bob`" })).toMatchObject({ mentions: [bob.id] });
+  expect(await send({ body: "see`@bob`", exact: true })).toMatchObject({ mentions: [] });
+});
+
+test.each([
+  ["before", 0],
+  ["after", 6],
+])("search finds the words that readers see, %s they are indexed", async (_, fillers) => {
+  const { bob, send, edit } = await hall();
+  const hits = async (query: string) => (await bob.call("search", { query })).hits;
+  await send(EXACT);
+  for (let at = 0; at < fillers; at += 1) await send({ body: "filler ".repeat(2_000) });
+  const inPlainText = { text: "Pay today", ranges: [{ start: 4, end: 9 }] };
+  expect(await hits("today")).toMatchObject([{ ranges: [], inPlainText }]);
+  expect(await hits("pay")).toMatchObject([{ ranges: [{ start: 0, end: 3 }] }]);
+  expect(await hits("day")).toEqual([]);
+  await edit({ ...EXACT, exact: false });
+  expect(await hits("today")).toEqual([]);
+  expect(await hits("day")).toHaveLength(1);
+});
+
+test("an older state refuses the flag", async () => {
+  const { ann } = await team(await World.start());
+  const send = { roomId: await ann.room("hall", 1), clientMessageId: "1", ...EXACT };
+  expect(await ann.refusal("send", send)).toBe("NOT_YET_SUPPORTED");
+});

@@ -1,0 +1,61 @@
+import { SINCE_0_4_0, SINCE_0_5_0 } from "@parley/protocol";
+import { expect, test } from "vitest";
+import type { ClientOptions, OutboxPeerEvents } from "../src/index.ts";
+import { newWorld, sends, watch } from "./client-world.ts";
+import { messageAt } from "./virtual-world.ts";
+
+const EXACT = { body: "**to**day", exact: true };
+
+/** It is not connected yet, so it does not know the version. */
+async function worldOf(stateVersion: number, options: Partial<ClientOptions> = {}) {
+  const world = newWorld(1, options);
+  const view = world.cluster.view();
+  world.cluster.view = () => ({ ...view, stateVersion });
+  await world.client.start();
+  expect(world.client.stateVersion).toBe(0);
+  return world;
+}
+
+test("what is written before the version is known goes with its flag or its format", async () => {
+  const { client, clock, node } = await worldOf(SINCE_0_5_0);
+  client.enqueue(1, EXACT);
+  client.enqueue(1, "*a*", { format: "commonmark" });
+  await clock.advance(10);
+  expect(sends(node(1).session.requests)).toMatchObject([EXACT, { format: "commonmark" }]);
+});
+
+test("an older cluster gets none of it: it stays as failed, and holds up nothing", async () => {
+  const { client, clock, node } = await worldOf(SINCE_0_4_0);
+  const outcomes = [
+    client.send(1, EXACT),
+    client.send(1, "*a*", { format: "commonmark" }),
+    client.call("edit", { roomId: 1, seq: 1, ...EXACT }),
+  ].map((one) => watch<unknown>(one));
+  client.enqueue(1, "plain");
+  await clock.advance(10);
+  for (const { error } of outcomes) expect(error).toMatchObject({ reason: "NOT_YET_SUPPORTED" });
+  expect(node(1).session.requests).toMatchObject([
+    { op: { value: { body: "plain", afterClientMessageId: "" } } },
+  ]);
+  expect(client.outbox()[0]).toMatchObject({ ...EXACT, failure: { subject: "message" } });
+});
+
+test.each([
+  [undefined, [{ op: { $case: "edit", value: EXACT } }]],
+  [true, []],
+])(
+  "another tab has sent it with exact = %s, and only a lost flag is mended",
+  async (exact, asked) => {
+    const tabs: OutboxPeerEvents[] = [];
+    const outboxPeers = { join: tabs.push.bind(tabs), announce() {}, claim() {}, leave() {} };
+    const { client, clock, node } = await worldOf(SINCE_0_5_0, { outboxPeers });
+    client.enqueue(1, EXACT);
+    await clock.advance(10);
+    for (const item of client.outbox()) {
+      const message = { ...messageAt(5, item), exact };
+      tabs[0]?.onNews({ kind: "committed", item, result: { message, replicas: 1 } });
+    }
+    await clock.advance(10);
+    expect(node(1).session.requests).toMatchObject(asked);
+  },
+);
