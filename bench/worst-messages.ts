@@ -80,6 +80,20 @@ export const WORST_MESSAGES: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
+/** Bodies in the exact form. With a link to this chat, an export also has to write them anew. */
+export const WORST_EXACT_BODIES: readonly string[] = [
+  "**a**bcd",
+  "**_~~a~~_**bcdefghi",
+  "\\*a\\* \n",
+  "\\@abcde",
+  "[](/r/1",
+  "[",
+  "\\``` ",
+  "mmmdccclxxxviii. a\n",
+  `${"> - ".repeat(6)}${"a".repeat(99)}\n\n`,
+  "| a<br>b | cdefghi |\n",
+].map((unit) => `<https://${CHAT_HOST}/r/7>\n\n${fill(unit, BYTES - 64)}`);
+
 /** What an app posts, in Slack's shapes. */
 export const WORST_POSTS: readonly Record<string, unknown>[] = [
   { text: fill("*a* b ") },

@@ -17,6 +17,7 @@ import {
   type RequestOf,
   type ResponseOf,
   SaveUserGroupCommand,
+  SendCommand,
   SetNotificationsRequest,
 } from "@parley/protocol";
 import { Records, Stamps } from "@parley/slack/export";
@@ -37,6 +38,7 @@ import {
   CHAT_HOST,
   CHAT_SIZE,
   ordinaryMessage,
+  WORST_EXACT_BODIES,
   WORST_MESSAGES,
   WORST_POSTS,
 } from "../worst-messages.ts";
@@ -51,14 +53,18 @@ const WORK = ["export", "index", "search", "app", "push", "email"] as const;
 
 /** Microseconds for one message. */
 type Costs = Record<(typeof WORK)[number], number>;
-/** A person's text, or an app's post. */
+/** A person's typed or exact text, or an app's post. */
 type Content = string | Record<string, unknown>;
 
 export const costs: Part = async () => {
   const chat = new Chat();
   const ordinaryMessages = Array.from({ length: 50 }, (_, number) => ordinaryMessage(number));
   const ordinary = chat.measure(ordinaryMessages, ORDINARY_ROUNDS);
-  const kinds = Object.entries<readonly Content[]>({ ...WORST_MESSAGES, cards: WORST_POSTS });
+  const kinds = Object.entries<readonly Content[]>({
+    ...WORST_MESSAGES,
+    "the exact form": WORST_EXACT_BODIES.map((body) => ({ body, exact: true })),
+    cards: WORST_POSTS,
+  });
   const rows = kinds.map(([kind, contents]) => {
     // Two copies take turns, since keywords are matched against a cache of the last text.
     const all = contents.map((content) => chat.measure([content, content], ROUNDS));
@@ -170,6 +176,16 @@ class Chat {
   #send(roomId: number, content: Content, suffix: string): void {
     if (typeof content === "string") {
       this.#world.send(this.#owner, roomId, content + suffix);
+      return;
+    }
+    if (content.exact) {
+      const fields = {
+        roomId,
+        body: content.body + suffix,
+        exact: true,
+        clientMessageId: this.#world.id(),
+      };
+      this.#write("send", messageOf(SendCommand, fields));
       return;
     }
     const { body, card, source } = contentOf(sourceOf(content), {}, NO_NAMES);

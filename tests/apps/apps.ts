@@ -52,7 +52,7 @@ export function appTests(scene: Scene): void {
     const first = bolt();
     await first.start();
     await first.stop();
-    await ann.send(roomId, "one <b>");
+    await ann.send(roomId, { body: "**o**ne <b>", exact: true });
     await ann.send(roomId, "taken back");
     await ann.call("edit", { roomId, seq: 1, body: "uno" });
     await ann.call("delete", { roomId, seqs: [2] });
@@ -72,7 +72,16 @@ export function appTests(scene: Scene): void {
         {
           subtype: "message_changed",
           message: { text: "uno" },
-          previous_message: { text: "one &lt;b&gt;" },
+          previous_message: {
+            text: "*o*ne &lt;b&gt;",
+            blocks: [
+              {
+                elements: [
+                  { elements: [{ text: "o", style: { bold: true } }, { text: "ne <b>" }] },
+                ],
+              },
+            ],
+          },
         },
         { subtype: "message_deleted", deleted_ts: expect.any(String) },
         { type: "reaction_added", reaction: "tada" },

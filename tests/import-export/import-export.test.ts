@@ -67,13 +67,22 @@ test("an export with every known quirk arrives as it was", SLOW, async () => {
   expect(cafe.bodies.slice(0, -2)).toEqual([
     "**bold** _it_ ~~gone~~ [a link](https://example.org/a) <b> &amp; 🎉 :ours:",
     `@ann [#café](/r/${cafe.id}) **@here** @ops`,
-    "```\n*as* typed.example\n```\n> quoted",
-    "**rich** 👍\n1. one",
-    ...["**fallback**", "_x_", "same millisecond", "twin", "party (token removed)", "after", ""],
+    "```\n*as* typed.example\n```\n\n> quoted",
+    "**rich **👍\n1. one",
+    ...[
+      "**fallback**",
+      "\\_x\\_",
+      "same millisecond",
+      "twin",
+      "party (token removed)",
+      "after",
+      "",
+    ],
   ]);
   expect(cafe.bodies.slice(-2).join(" ")).toBe(LONG);
   expect(cafe.topic).toBe("a & b");
-  expect(cafe.messages.filter(({ card }) => card).map(({ body }) => body)).toEqual(["_x_"]);
+  expect(cafe.messages.filter(({ card }) => card)).toEqual([]);
+  expect(cafe.messages.filter(({ exact }) => exact).map(({ seq }) => seq)).toEqual([4]);
   expect(cafe.messages.slice(0, 2)).toMatchObject([
     { author: "ben", sentAtMs: Date.UTC(2020, 2, 2, 12, 0, 1), pinned: true },
     { version: 1, editedAtMs: Date.UTC(2020, 2, 2, 12, 0, 50) },

@@ -89,7 +89,7 @@ test("history arrives whole in one #general, and a later export spoils nothing",
     ...["hello", "Who has the contract?", "Signed", "Signed"],
     `See [a message in #general](/r/${id}/3?thread=2), [below](/r/${id}/11) and [this](${slackLink(99)})`,
     `Ask in [#ops](/r/${ops.id}), or @lee`,
-    ...["Huddle", "Notes", "Read <https://example.org/a>", "last"],
+    ...["Huddle", "Notes", "Read https://example.org/a", "last"],
   ]);
   expect(messages.filter(isRoomCopy)).toMatchObject([{ seq: 4, replyToSeq: 2 }]);
   expect(messages[8]?.previews?.links).toMatchObject([{ title: "A page" }]);

@@ -34,7 +34,9 @@ async function live(
     return `word${step} ${pick(["", `@${pick(NAMES)}`, "**bold**"])} ${pick(["", link])}`.trim();
   };
   const say = async (by: ParleyClient, step: number, roomId: number, more = {}) => {
-    sent.push({ by, message: (await by.send(roomId, words(step), more)).message });
+    const exact = step % 3 === 0;
+    const body = words(step) + (exact ? " ~~40~~35" : "");
+    sent.push({ by, message: (await by.send(roomId, { body, exact }, more)).message });
   };
   for (const [at, by] of people.entries()) {
     const roomId =
@@ -97,8 +99,12 @@ async function viewOf(client: ParleyClient, everything: ReadonlyMap<number, Mess
       return target ? `${label} to ${target}` : label;
     };
     return {
-      ...{ author, sentAtMs, editedAtMs, body: body.replace(LINK, targetOf) },
-      mentioned: namedIn(body, (key) => ids.get(key)).people.map(nameOf),
+      author,
+      sentAtMs,
+      editedAtMs,
+      body: body.replace(LINK, targetOf),
+      exact: message.exact,
+      mentioned: namedIn(message, (key) => ids.get(key)).people.map(nameOf),
       quoted: wordAt(roomId, message.replyToSeq),
       root: message.threadRootSeq > 0 && (wordAt(roomId, message.threadRootSeq) ?? "deleted"),
       reactions: reactions.map(({ emoji, accountIds }) => [emoji, ...accountIds.map(nameOf)]),

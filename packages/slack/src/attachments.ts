@@ -3,7 +3,8 @@ import { type CardPart, CardPartKind, type CardSection, type CardSpan } from "@p
 import { cleanBlocks, partsOfBlocks, pictureOf, separated } from "./blocks.ts";
 import { partsOfButtons } from "./buttons.ts";
 import { type Draft, partOf, partWith, rowOf, timeSpan, urlOf } from "./draft.ts";
-import { lineOfMrkdwn, partsOfMrkdwn, spansOfMrkdwn, unescaped } from "./mrkdwn.ts";
+import { unescaped } from "./escapes.ts";
+import { lineOfMrkdwn, partsOfMrkdwn, spansOfMrkdwn } from "./mrkdwn.ts";
 import { type Fields, isAbsent, isTrue, listOf, textOf } from "./values.ts";
 
 const {

@@ -3,6 +3,7 @@
 import { type CardPart, CardPartKind, type CardSpan } from "@parley/protocol";
 import { type Draft, partOf, type Style, span, timeSpan, urlOf } from "./draft.ts";
 import { emojiNamed } from "./emoji.ts";
+import { unescaped } from "./escapes.ts";
 
 const {
   CARD_PART_KIND_TEXT: TEXT,
@@ -15,7 +16,6 @@ const QUOTED = /^(?:>|&gt;) ?/;
 const QUOTES_THE_REST = /^(?:>|&gt;){3} ?/;
 const WORD = /[\p{L}\p{M}\p{N}]/u;
 const EVERYBODY = ["here", "channel", "everyone"];
-const ESCAPED: Readonly<Record<string, string>> = { "&amp;": "&", "&lt;": "<", "&gt;": ">" };
 /** Doubled stars are Markdown's, which Grafana sends. `__` is missing on purpose: `__init__`. */
 const STYLES: Readonly<Record<string, "bold" | "italic" | "struck">> = {
   "*": "bold",
@@ -194,9 +194,4 @@ function addressOf(source: string, openers: Map<string, { isPaired: boolean }>):
   }
   const address = source.slice(0, end);
   return [span(address, { url: urlOf(address) }), ...after.reverse()];
-}
-
-/** These three are Slack's only escapes. */
-export function unescaped(text: string): string {
-  return text.includes("&") ? text.replace(/&(?:amp|lt|gt);/g, (it) => ESCAPED[it] ?? it) : text;
 }

@@ -3,6 +3,7 @@ import { type CardPart, CardPartKind, type CardSpan } from "@parley/protocol";
 import { parse, type Syntax } from "@parley/protocol/text";
 import { type Draft, partOf, partWith, rowOf, type Style, span, timeSpan, urlOf } from "./draft.ts";
 import { emojiNamed } from "./emoji.ts";
+import { indentOf } from "./lists.ts";
 import { spansOfReferences } from "./mrkdwn.ts";
 import { type Fields, fieldsOf, isTrue, textOf } from "./values.ts";
 
@@ -13,7 +14,6 @@ const {
   CARD_PART_KIND_TABLE: TABLE,
   CARD_PART_KIND_DIVIDER: DIVIDER,
 } = CardPartKind;
-const INDENT_MAX = 8;
 
 export function partsOfRichText(draft: Draft, block: Fields): CardPart[] {
   return draft.list(block.elements).flatMap((element) => {
@@ -25,7 +25,7 @@ export function partsOfRichText(draft: Draft, block: Fields): CardPart[] {
 }
 
 function listOf(draft: Draft, { elements, style, indent, offset }: Fields): CardSpan[] {
-  const depth = Math.max(0, Math.min(Math.floor(Number(textOf(indent))) || 0, INDENT_MAX));
+  const depth = indentOf({ indent });
   const first = (Number(textOf(offset)) || 0) + 1;
   return draft.list(elements).flatMap((item, at) => {
     const marker = style === "ordered" ? `${first + at}.` : "•";
@@ -34,12 +34,14 @@ function listOf(draft: Draft, { elements, style, indent, offset }: Fields): Card
 }
 
 export function spansIn(draft: Draft, { elements }: Fields): CardSpan[] {
-  return draft.list(elements).flatMap((element) => {
-    if (element.elements !== undefined) return spansIn(draft, element);
-    const { bold, italic, strike, code } = fieldsOf(element.style);
-    const style = { bold: isTrue(bold), italic: isTrue(italic), struck: isTrue(strike) };
-    return { ...leafOf(draft, element), ...style, code: isTrue(code) };
-  });
+  return draft.list(elements).flatMap((element) => spansOfElement(draft, element));
+}
+
+export function spansOfElement(draft: Draft, element: Fields): CardSpan[] {
+  if (element.elements !== undefined) return spansIn(draft, element);
+  const { bold, italic, strike, code } = fieldsOf(element.style);
+  const style = { bold: isTrue(bold), italic: isTrue(italic), struck: isTrue(strike) };
+  return [{ ...leafOf(draft, element), ...style, code: isTrue(code) }];
 }
 
 function leafOf(draft: Draft, element: Fields): CardSpan {

@@ -5,7 +5,7 @@ import { type Post, postsById, roomForBot } from "@parley/chat/apps";
 import { CACHED_BOTS } from "@parley/chat/identity";
 import type { BotCaller, BotGateway } from "@parley/chat/service";
 import { cleanUsername, foldName } from "@parley/chat/text";
-import { type AppManifest, LIMITS, type Room, RoomVisibility } from "@parley/protocol";
+import { type AppManifest, LIMITS, type Room, RoomVisibility, SINCE_0_5_0 } from "@parley/protocol";
 import type { Names } from "@parley/slack";
 import { type Fields, textOf } from "@parley/slack/values";
 import { type Content, contentOf, type Source } from "./content.ts";
@@ -113,7 +113,8 @@ export async function namedPost(call: Call, ts: unknown): Promise<Post> {
 
 /** `args` say how its text is read. */
 export async function contentFor(bot: Bot, source: Source, args: Fields): Promise<Content> {
-  return contentOf(source, args, await namesIn(bot, source));
+  const hasExactForm = bot.bots.accessCache.stateVersion >= SINCE_0_5_0;
+  return contentOf(source, args, await namesIn(bot, source), hasExactForm);
 }
 
 /** Those that the bot may know, for converting what it has written. */

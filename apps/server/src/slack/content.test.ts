@@ -182,3 +182,30 @@ test("a body is read as JSON reads it, or refused with a word", () => {
     }),
   );
 });
+
+test("rich text alone is an ordinary message, unless only a card can show it", () => {
+  const rich = (...elements: object[]) => ({
+    blocks: [{ type: "rich_text", elements: [{ type: "rich_text_section", elements }] }],
+  });
+  const ann = { type: "user", user_id: "U00000002" };
+  const price = rich(
+    { type: "text", text: "40", style: { strike: true } },
+    { type: "text", text: "35 " },
+    ann,
+  );
+  expect(convert(price)).toMatchObject({
+    body: "~~40~~35 @ann",
+    exact: true,
+    card: undefined,
+    mentionIds: [2],
+  });
+  for (const { card, exact } of [
+    contentOf(sourceOf(price), {}, NAMES, false),
+    convert({ ...price, username: "shop" }),
+    convert(rich({ type: "date", timestamp: 1 })),
+    convert(rich(ann, { type: "text", text: "a" })),
+  ]) {
+    expect(card).toBeDefined();
+    expect(exact).toBeUndefined();
+  }
+});

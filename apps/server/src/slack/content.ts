@@ -1,7 +1,7 @@
 // What a sender wrote, as a post: its card, whom it mentions, and its source for apps to read back.
 import { type Card, CardPartKind, LIMITS, type PostRequest } from "@parley/protocol";
 import { cutToBytes, textOfCard } from "@parley/protocol/cards";
-import { parse } from "@parley/protocol/text";
+import { foldName, type MessageText, namedIn, parse, textIn } from "@parley/protocol/text";
 import {
   cleanAttachments,
   cleanBlocks,
@@ -14,6 +14,8 @@ import {
   sectionsOfAttachment,
   span,
   spansOfMrkdwn,
+  treeOfRichText,
+  writeIfFits,
 } from "@parley/slack";
 import { type Fields, isAbsent, isFields, isTrue, textOf } from "@parley/slack/values";
 import { objectIn } from "./arguments.ts";
@@ -34,7 +36,10 @@ export interface Source {
   readonly pieceCount?: number | undefined;
 }
 
-export type Content = Pick<PostRequest, "body" | "card" | "source" | "mentionIds" | "mentionsRoom">;
+export type Content = Pick<
+  PostRequest,
+  "body" | "exact" | "card" | "source" | "mentionIds" | "mentionsRoom"
+>;
 
 export function sourceOf(args: Fields): Source {
   const markdown = isAbsent(args.markdown_text)
@@ -57,7 +62,12 @@ function markdownIn(blocks: readonly Fields[]): string {
 }
 
 /** The body is empty if there is nothing to see. `args` say how the text is read. */
-export function contentOf(source: Source, args: Fields, names: Names): Content {
+export function contentOf(
+  source: Source,
+  args: Fields,
+  names: Names,
+  hasExactForm = true,
+): Content {
   const draft = new Draft(names, isTrue(args.link_names) || args.parse === "full");
   const blocks = partsOfBlocks(draft, source.blocks);
   // Beside blocks, the text is for notifications, and here those get the blocks' own words.
@@ -69,13 +79,37 @@ export function contentOf(source: Source, args: Fields, names: Names): Content {
   const whole = fitted({ sender: source.username ?? "", sections }, draft.isCut);
   const body = cutToBytes(textOfCard(whole), LIMITS.bodyBytesMax);
   const isEmpty = !VISIBLE.test(body);
+  const needsCard = !isEmpty && !isPlain(whole, body);
+  const text = needsCard && hasExactForm ? writeRichText(source, names) : undefined;
   return {
-    body: isEmpty ? "" : body,
-    card: isEmpty || isPlain(whole, body) ? undefined : whole,
+    ...(text ?? { body: isEmpty ? "" : body }),
+    card: needsCard && !text ? whole : undefined,
     source: storedForm(source),
     mentionIds: [...draft.mentionIds].slice(0, LIMITS.mentionsMax),
     mentionsRoom: draft.mentionsRoom,
   };
+}
+
+/** Rich text alone is an ordinary message, unless it has something that only a card can show. */
+function writeRichText(
+  { blocks, attachments, username }: Source,
+  names: Names,
+): MessageText | undefined {
+  if (attachments || username || !blocks?.every(({ type }) => type === "rich_text"))
+    return undefined;
+  const draft = new Draft(names, false);
+  const mentioned = new Set<string>();
+  let hasDate = false;
+  const tree = treeOfRichText(draft, blocks, ({ text, atMs, accountId }) => {
+    hasDate ||= atMs > 0;
+    if (accountId > 0) mentioned.add(foldName(text.slice(1)));
+  });
+  const hasWords = tree.some((block) => VISIBLE.test(textIn(block)));
+  const text = hasWords && !hasDate && !draft.isCut ? writeIfFits(tree) : undefined;
+  if (text === undefined) return undefined;
+  // A name that touches a word would read as another name.
+  const { people } = namedIn(text, (key) => (mentioned.has(key) ? key : undefined));
+  return new Set(people).size === mentioned.size ? text : undefined;
 }
 
 function partsOfText(draft: Draft, given: string, { mrkdwn }: Fields) {

@@ -1,9 +1,10 @@
-// What a person has typed, in Slack's markup.
+// What a person has typed, in Slack's markup and as its rich text.
 import { CACHED_USER_GROUPS } from "@parley/chat";
 import { type NamedRooms, ROOM_NAMING } from "@parley/chat/apps";
 import type { Message } from "@parley/protocol";
-import { NAMINGS_MAX, namingsIn, whoIs } from "@parley/protocol/text";
-import { escaped, mrkdwnWith, withEmojiNames } from "@parley/slack";
+import { NAMINGS_MAX, namingsIn, parse, whoIs } from "@parley/protocol/text";
+import { escaped, mrkdwnWith, toRichText, withEmojiNames } from "@parley/slack";
+import type { Fields } from "@parley/slack/values";
 import { type Bot, channelOf } from "./call.ts";
 import { idOf } from "./ids.ts";
 
@@ -19,16 +20,20 @@ interface Naming {
 
 export function markupOf(
   bot: Bot,
-  message: Pick<Message, "id" | "roomId" | "body" | "mentions" | "mentionsRoom">,
+  message: Pick<Message, "id" | "roomId" | "body" | "exact" | "card" | "mentions" | "mentionsRoom">,
   rooms: NamedRooms,
-): string {
+): { text: string; blocks?: Fields[] } {
   // A member whom it does not mention, or a newer account, has taken the name since.
   const isMeant = (id: number) =>
     message.mentions.includes(id) ||
     (id < message.id && !bot.bots.accessCache.isMember(message.roomId, id));
   const person = (id: number) => (isMeant(id) ? `<@${idOf("U", id)}>` : undefined);
-  const write = writerOf(bot, { rooms, callsRoom: message.mentionsRoom, person });
-  return mrkdwnWith(message.body, write);
+  const naming = { rooms, callsRoom: message.mentionsRoom, person };
+  const tree = parse(message);
+  const text = mrkdwnWith(tree, writerOf(bot, naming));
+  if (message.card || tree.length === 0) return { text };
+  const writeProse = writerOf(bot, naming, escaped);
+  return { text, blocks: [toRichText(tree, { writeProse, origin: bot.origin })] };
 }
 
 /** Slack's `should_escape`: names become ids, and the rest stays as it was typed. */
@@ -43,7 +48,11 @@ function groupIdsByName({ bots }: Bot): Map<string, number> {
   return ids;
 }
 
-function writerOf(bot: Bot, { rooms, callsRoom, person }: Naming): (prose: string) => string {
+function writerOf(
+  bot: Bot,
+  { rooms, callsRoom, person }: Naming,
+  writeText = (text: string): string => withEmojiNames(escaped(text)),
+): (prose: string) => string {
   // One message can ask for thousands of names, so the groups are listed only once.
   let groupIds: ReadonlyMap<string, number> | undefined;
   const find = (key: string) => {
@@ -54,7 +63,7 @@ function writerOf(bot: Bot, { rooms, callsRoom, person }: Naming): (prose: strin
     return groupId === undefined ? undefined : `<!subteam^${idOf("S", groupId)}|@${key}>`;
   };
   const plain = (text: string) =>
-    withEmojiNames(escaped(text)).replace(ROOM_NAMING, (typed, name: string) => {
+    writeText(text).replace(ROOM_NAMING, (typed, name: string) => {
       const id = rooms.get(name);
       return id === undefined ? typed : `<#${channelOf(bot, id)}|${name}>`;
     });

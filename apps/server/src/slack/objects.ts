@@ -6,7 +6,7 @@ import { nameOfEmoji } from "@parley/slack";
 import type { ConversationsInfoResponse, FilesInfoResponse } from "@slack/web-api";
 import mime from "mime";
 import { type Bot, channelOf } from "./call.ts";
-import { storedSource } from "./content.ts";
+import { type Source, storedSource } from "./content.ts";
 import type { Shape } from "./declare.ts";
 import { channelTypeOf, idOf, TEAM_ID, tsOf } from "./ids.ts";
 import { markupOf } from "./markup.ts";
@@ -14,9 +14,8 @@ import { markupOf } from "./markup.ts";
 export const secondsOf = (atMs: number): number => Math.floor(atMs / 1_000);
 
 export function messageOf(bot: Bot, { message, source, root, rooms }: Post) {
-  const { fileIds = [], ...written } = storedSource(source) ?? {
-    text: markupOf(bot, message, rooms),
-  };
+  const { fileIds = [], ...written }: Source =
+    storedSource(source) ?? markupOf(bot, message, rooms);
   const { attachments, thread, reactions, authorId } = message;
   const threadRoot = root ?? (thread && message);
   return {

@@ -59,7 +59,7 @@ async function eventsOf(bot: Bot, happening: AppEvent): Promise<Fields[]> {
     case "edited": {
       const previous_message = {
         ...before,
-        text: markupOf(bot, { ...message, body: detail }, post.rooms),
+        ...markupOf(bot, { ...message, body: detail, exact: happening.exact }, post.rooms),
       };
       const edited = { message: messageOf(bot, post), previous_message };
       return [{ ...change, subtype: "message_changed", ...edited }];

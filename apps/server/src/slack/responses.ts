@@ -1,5 +1,5 @@
 // What an app answers to a command or a click: with its acknowledgement, or at its `response_url`.
-import type { Card, Interaction } from "@parley/protocol";
+import type { Interaction, PostEphemeralRequest } from "@parley/protocol";
 import { isAbsent, isTrue } from "@parley/slack/values";
 import { type Call, contentFor } from "./call.ts";
 import { sourceOf } from "./content.ts";
@@ -29,21 +29,21 @@ export async function respond(
   const { roomId, accountId, threadRootSeq, seq } = asked;
   // After a command, the original is the first answer to it.
   const originalId = asked.ephemeralId || asked.requestId;
-  const whisper = (fields: { id?: string; body?: string; card?: Card | undefined }) =>
+  const whisper = (fields: Partial<PostEphemeralRequest>) =>
     bots.call("postEphemeral", { roomId, accountId, threadRootSeq, ...fields }, caller);
   const [deletes, replaces] = [isTrue(args.delete_original), replacesOriginal(call, asked)];
   if (deletes && seq > 0) await bots.call("delete", { roomId, seqs: [seq] }, caller);
   else if (deletes) await whisper({ id: originalId });
   const written = sourceOf(args);
-  const { body, card, source } = await contentFor(call, written, args);
+  const { body, exact, card, source } = await contentFor(call, written, args);
   if (body === "") {
     if (!deletes && !isAcknowledgement) throw new SlackError("no_text");
   } else if (replaces && !deletes && seq > 0) {
-    await bots.call("updatePost", { roomId, seq, body, card, source }, caller);
+    await bots.call("updatePost", { roomId, seq, body, exact, card, source }, caller);
   } else if (args.response_type === "in_channel") {
     await postSource(call, { roomId, threadRootSeq }, written);
   } else {
     const isFirst = isAcknowledgement && asked.ephemeralId === "";
-    await whisper({ id: replaces || isFirst ? originalId : "", body, card });
+    await whisper({ id: replaces || isFirst ? originalId : "", body, exact, card });
   }
 }

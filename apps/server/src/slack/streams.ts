@@ -92,11 +92,15 @@ async function store(
     if (post === undefined || post.message.deleted) throw new SlackError("message_not_found");
     const written = next(streamOf(bot, post, tail));
     if (written === undefined) return post;
-    const { body, card, source } = await contentFor(bot, written, {});
+    const { body, exact, card, source } = await contentFor(bot, written, {});
     const { version } = post.message;
     const partial = written.pieceCount !== undefined;
     try {
-      await bots.call("updatePost", { roomId, seq, body, card, source, version, partial }, caller);
+      await bots.call(
+        "updatePost",
+        { roomId, seq, body, exact, card, source, version, partial },
+        caller,
+      );
     } catch (cause) {
       if (cause instanceof ParleyError && cause.reason === "VERSION_CONFLICT") continue;
       throw cause;

@@ -1,5 +1,5 @@
-// Reads the blocks of the exact form (docs/reference/message-format.md). Stored messages depend on
-// this grammar, so it never changes, and it uses none of Unicode's tables.
+// Reads the blocks of the exact form (docs/integrations/message-format.md). Stored messages depend
+// on this grammar, so it never changes, and it uses none of Unicode's tables.
 import { endOf } from "./blocks.ts";
 import { readExactLine } from "./exact-inline.ts";
 import { type Numbering, parseNumber } from "./numbering.ts";

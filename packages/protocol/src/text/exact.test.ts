@@ -154,5 +154,6 @@ test("P11: what is too deep, too large or unsafe becomes text", () => {
   expect(parse(exact(`${"> ".repeat(14)}a`)).map(textIn)).toEqual(["> > a"]);
   for (const body of ["**a**b".repeat(3_000), "|".repeat(66)])
     expect(parse(exact(body))).toEqual([p(body)]);
+  expect(linksIn(write([a(URL, "a\n".repeat(2_000))]))).toHaveLength(16);
   expect(write([a("javascript:alert(1)", "click")])).toEqual({ body: "click" });
 });

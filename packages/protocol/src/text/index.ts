@@ -13,6 +13,15 @@ export { type Format, formatsIn } from "./outline.ts";
 export { lineOf, linksIn, type MessageText, parse, plainTextOf, proseOf } from "./read.ts";
 export * from "./rewrite.ts";
 export { findRoom, ROOM_SIGN, roomKeyOf } from "./room-names.ts";
+export { markerAsText } from "./runs.ts";
 export { searchedTextOf } from "./searched.ts";
-export { childrenOf, DEPTH_MAX, isLinkUrl, isTooIntricate, type Syntax, textIn } from "./tree.ts";
+export {
+  childrenOf,
+  DEPTH_MAX,
+  isLinkUrl,
+  isTooIntricate,
+  kindOf,
+  type Syntax,
+  textIn,
+} from "./tree.ts";
 export { typedFormOf, write } from "./write.ts";

@@ -18,7 +18,7 @@ export interface Style {
   readonly code?: boolean;
   /** An `@` in it mentions nobody. */
   readonly span?: boolean;
-  readonly url?: string;
+  readonly url?: string | undefined;
 }
 
 export interface Run {
@@ -29,6 +29,9 @@ export interface Run {
 export const INLINE_KINDS: readonly string[] = ["strong", "em", "del", "code", "span", "a"];
 /** Of those that reach equally far, the first lies outside. */
 const EMPHASES: readonly Emphasis[] = ["strong", "del", "em"];
+
+/** Each line of a label repeats the address, so further lines are only text (P11). */
+const LINK_LINES_MAX = 16;
 
 /** With line feeds as its only line ends, and without what no message can hold. */
 export function cleanText(text: string): string {
@@ -42,6 +45,7 @@ export function cleanText(text: string): string {
 export function toRuns(nodes: readonly Syntax[]): Run[][] {
   let line: Run[] = [];
   const lines = [line];
+  let linkStart = 0;
   const beginLine = () => {
     line = [];
     lines.push(line);
@@ -60,6 +64,7 @@ export function toRuns(nodes: readonly Syntax[]): Run[][] {
         steps.push({ style });
       }
       if (node.kind === "li") markers += markerAsText(node, step.numbering);
+      if (node.kind === "a") linkStart = lines.length;
       const inner = styleWithin(node, style);
       for (const child of [...node.children].reverse())
         steps.push({ node: child, style: inner, numbering: numberingOf(node) });
@@ -70,7 +75,8 @@ export function toRuns(nodes: readonly Syntax[]): Run[][] {
       markers = "";
       for (const [at, text] of cleanText(node).split("\n").entries()) {
         if (at > 0) beginLine();
-        if (text !== "") line.push({ text, style });
+        const isUnlinked = style.url !== undefined && lines.length - linkStart >= LINK_LINES_MAX;
+        if (text !== "") line.push({ text, style: isUnlinked ? withoutLink(style) : style });
       }
     }
   }
@@ -87,11 +93,15 @@ export function markerAsText(
   return number + checkbox || "• ";
 }
 
+/** A link's label mentions nobody, also where the link is dropped. */
+function withoutLink(style: Style): Style {
+  return { ...style, url: undefined, span: true };
+}
+
 function styleWithin(node: Element, outer: Style): Style {
   if (node.kind === "pre") return { ...outer, code: true };
   if (node.kind !== "a")
     return INLINE_KINDS.includes(node.kind) ? { ...outer, [node.kind]: true } : outer;
-  // A link's label mentions nobody, also where the link is dropped.
   if (!isLinkUrl(node.url)) return { ...outer, span: true };
   return { ...outer, url: cleanText(node.url).replace(/[\0- ]/g, encodeURIComponent) };
 }

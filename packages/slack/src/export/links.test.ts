@@ -19,12 +19,12 @@ test.each([
   ["#plans", 70, "#plans"],
   [`\`${URL}\` https://other.example.org/r/7`, 70, `\`${URL}\` https://other.example.org/r/7`],
 ])("%j, sent at %i", (body, atMs, linked) => {
-  expect(withLinksById(body, atMs, HERE)).toBe(linked);
+  expect(withLinksById({ body }, atMs, HERE).body).toBe(linked);
 });
 
 test("only the signs that the page shows as links become links, and code uses none up", () => {
   const code = "`#plans` ".repeat(NAMINGS_MAX);
-  expect(withLinksById(code + "#plans ".repeat(NAMINGS_MAX + 1), 10, HERE)).toBe(
+  expect(withLinksById({ body: code + "#plans ".repeat(NAMINGS_MAX + 1) }, 10, HERE).body).toBe(
     `${code}${"[#plans](/r/7) ".repeat(NAMINGS_MAX)}#plans `,
   );
 });
@@ -34,7 +34,7 @@ test.each(["#a ", "#é ", `#é${".".repeat(76)} `])(
   (unit) => {
     const body = unit.repeat(16_000 / unit.length);
     using normalize = vi.spyOn(String.prototype, "normalize");
-    withLinksById(body, 10, HERE);
+    withLinksById({ body }, 10, HERE);
     expect(normalize.mock.contexts.join("").length).toBeLessThan(12 * body.length);
   },
 );
@@ -43,8 +43,17 @@ test("after the first message, no room is looked at unless it is named (P11)", (
   const get = vi.fn(Reflect.get);
   const other = new Proxy<Room>(messageOf(Room, { id: 11, name: "other" }), { get });
   const here = { ...HERE, rooms: [other, ...HERE.rooms] };
-  withLinksById("#plans", 10, here);
+  withLinksById({ body: "#plans" }, 10, here);
   get.mockClear();
-  withLinksById("#plans #unknown", 10, here);
+  withLinksById({ body: "#plans #unknown" }, 10, here);
   expect(get).not.toHaveBeenCalled();
+});
+
+test("an exact message gets its links by its own tree", () => {
+  const link = (body: string) => withLinksById({ body, exact: true }, 10, HERE);
+  const address = `https://${[...HERE.hosts][0]}/r/7`;
+  expect(link(`a\`#plans\` #plans ${address} <${address}>`)).toEqual({
+    body: `a\`#plans\` ${withLinksById({ body: "#plans" }, 10, HERE).body} ${address} [${address}](/r/7)`,
+    exact: true,
+  });
 });

@@ -5,9 +5,13 @@ import {
   type Format,
   findRoom,
   formatsIn,
+  type MessageText,
   NAMINGS_MAX,
+  parse,
   ROOM_SIGN,
   roomKeyOf,
+  type Syntax,
+  write,
 } from "@parley/protocol/text";
 
 const ADDRESS = /(<?)(https?:\/\/([^\s/]+)(\/r\/\d+(?:\/\d+)?(?:\?[\w=&]+)?))(>?)/g;
@@ -25,8 +29,42 @@ interface Edit {
 }
 
 /** Any member can write what this reads, so its time must stay linear in the length (P11). */
-export function withLinksById(body: string, atMs: number, { rooms, hosts }: Here): string {
-  if (body.search(ROOM_SIGN) === -1 && !body.includes("/r/")) return body;
+export function withLinksById(text: MessageText, atMs: number, here: Here): MessageText {
+  const { body } = text;
+  if (body.search(ROOM_SIGN) === -1 && !body.includes("/r/")) return text;
+  return text.exact ? linkInTree(text, atMs, here) : { body: linkInSource(body, atMs, here) };
+}
+
+function linkInTree(text: MessageText, atMs: number, { rooms, hosts }: Here): MessageText {
+  let signsLeft = NAMINGS_MAX;
+  let isChanged = false;
+  const linkNames = (prose: string): Syntax[] => {
+    const signs = Array.from(prose.matchAll(ROOM_SIGN), ({ index }) => index).slice(0, signsLeft);
+    signsLeft -= signs.length;
+    const nodes: Syntax[] = [];
+    let end = 0;
+    for (const { from, to, url } of findFormerNames(prose, signs, rooms, atMs)) {
+      nodes.push(prose.slice(end, from), { kind: "a", url, children: [prose.slice(from, to)] });
+      end = to;
+      isChanged = true;
+    }
+    return [...nodes, prose.slice(end)];
+  };
+  const link = (node: Syntax): Syntax | Syntax[] => {
+    if (typeof node === "string") return linkNames(node);
+    if (node.kind === "code" || node.kind === "pre") return node;
+    if (node.kind !== "a") return { ...node, children: node.children.flatMap(link) };
+    const [, host = "", url = ""] = /^https?:\/\/([^/]+)(\/r\/\d.*)/.exec(node.url) ?? [];
+    if (!hosts.has(host)) return node;
+    isChanged = true;
+    return { ...node, url };
+  };
+  const tree = parse(text).flatMap(link);
+  return isChanged ? write(tree) : text;
+}
+
+/** A typed text keeps its author's spelling. */
+function linkInSource(body: string, atMs: number, { rooms, hosts }: Here): string {
   const formats = formatsIn(body);
   const edits = [
     ...linkAddresses(body, formats, hosts),
@@ -71,13 +109,23 @@ function* linkFormerNames(
     if (!outsideProse[index]) signs.push(index);
     if (signs.length === NAMINGS_MAX) break;
   }
+  // As it was typed: the present name may be a private one.
+  for (const { from, to, url } of findFormerNames(body, signs, rooms, atMs))
+    yield { from, to, text: `[${body.slice(from, to)}](${url})` };
+}
+
+function* findFormerNames(
+  body: string,
+  signs: readonly number[],
+  rooms: Here["rooms"],
+  atMs: number,
+): Generator<{ from: number; to: number; url: string }> {
   for (const [at, from] of signs.entries()) {
     const found = findRoom(body.slice(from + 1, signs[at + 1]), [rooms], atMs);
     if (found === undefined) continue;
     const to = from + 1 + found.end;
     if (roomKeyOf(body.slice(from + 1, to)) === roomKeyOf(found.room.name)) continue;
-    // As it was typed: the present name may be a private one.
-    yield { from, to, text: `[${body.slice(from, to)}](/r/${found.room.id})` };
+    yield { from, to, url: `/r/${found.room.id}` };
   }
 }
 

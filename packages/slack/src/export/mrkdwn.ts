@@ -1,49 +1,57 @@
-// A message's Markdown in Slack's markup, for other chats to read.
-import { namingsIn, parse, type Syntax, whoIs } from "@parley/protocol/text";
+// A message's tree in Slack's markup, for other chats to read.
+import {
+  type MessageText,
+  markerAsText,
+  type Numbering,
+  namingsIn,
+  parse,
+  type Syntax,
+  textIn,
+  whoIs,
+} from "@parley/protocol/text";
+import { escaped } from "../escapes.ts";
+import type { Fields } from "../values.ts";
+import { toRichText } from "./rich-text.ts";
 
 /** Gives Slack's id for a folded username. */
 type Find = (key: string) => string | undefined;
 
-const ESCAPES: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", ">": "&gt;" };
 const MARKS: Readonly<Record<string, string>> = { strong: "*", em: "_", del: "~" };
 const MAYBE_MARKED = /[*_~`[\\<>&@＠#|:\n]|^\s*-/;
 
-export const escaped = (text: string): string =>
-  text.replace(/[&<>]/g, (sign) => ESCAPES[sign] ?? sign);
-
-export function mrkdwnOf(body: string, find: Find): string {
-  return MAYBE_MARKED.test(body) ? mrkdwnWith(body, (prose) => withMentions(prose, find)) : body;
+/** A record's `text`, and its `blocks` if the message may have formats. */
+export function toSlackText(message: MessageText, find: Find): { text: string; blocks?: Fields[] } {
+  if (!message.exact && !MAYBE_MARKED.test(message.body)) return { text: message.body };
+  const tree = parse(message);
+  const writeProse = (prose: string) => withMentions(prose, find);
+  return { text: mrkdwnWith(tree, writeProse), blocks: [toRichText(tree, { writeProse })] };
 }
 
 /** `write` escapes a piece of prose, and gives its mentions Slack's form. */
-export function mrkdwnWith(body: string, write: (prose: string) => string): string {
-  return parse(body)
-    .map((node) => written(node, write))
-    .join("\n\n");
+export function mrkdwnWith(tree: readonly Syntax[], write: (prose: string) => string): string {
+  return tree.map((node) => written(node, write)).join("\n\n");
 }
 
-function written(node: Syntax, write: (prose: string) => string): string {
+function written(node: Syntax, write: (prose: string) => string, numbering?: Numbering): string {
   if (typeof node === "string") return write(node);
   const inner = (between = "") => node.children.map((one) => written(one, write)).join(between);
   switch (node.kind) {
     case "code":
-      return `\`${escaped(wordsOf(node))}\``;
+      return `\`${escaped(textIn(node))}\``;
     case "pre":
-      return `\`\`\`\n${escaped(wordsOf(node))}\n\`\`\``;
+      return `\`\`\`\n${escaped(textIn(node))}\n\`\`\``;
     case "a": {
-      const [url, label] = [escaped(node.url), escaped(wordsOf(node))];
+      const [url, label] = [escaped(node.url), escaped(textIn(node))];
       if (url.startsWith("/")) return label;
       return url === label ? `<${url}>` : `<${url}|${label}>`;
     }
     case "blockquote":
       return inner("\n").replace(/^/gm, "&gt; ");
-    case "li": {
-      const box = node.isDone === undefined ? "•" : node.isDone ? "☑" : "☐";
-      const marker = node.value === undefined ? box : `${node.value}.`;
-      return `${marker} ${inner("\n").replaceAll("\n", "\n    ")}`;
-    }
-    case "ul":
+    case "li":
+      return markerAsText(node, numbering) + inner("\n").replaceAll("\n", "\n    ");
     case "ol":
+      return node.children.map((item) => written(item, write, node.numbering)).join("\n");
+    case "ul":
     case "table":
     case "thead":
     case "tbody":
@@ -55,10 +63,6 @@ function written(node: Syntax, write: (prose: string) => string): string {
     default:
       return `${MARKS[node.kind] ?? ""}${inner()}${MARKS[node.kind] ?? ""}`;
   }
-}
-
-function wordsOf(node: Syntax): string {
-  return typeof node === "string" ? node : node.children.map(wordsOf).join("");
 }
 
 function withMentions(prose: string, find: Find): string {

@@ -13,7 +13,7 @@ import {
 } from "@parley/protocol";
 import { mentionedByName } from "@parley/protocol/text";
 import { type Here, withLinksById } from "./links.ts";
-import { mrkdwnOf } from "./mrkdwn.ts";
+import { toSlackText } from "./mrkdwn.ts";
 import { type Stamps, tsOf } from "./stamps.ts";
 
 /** Slack's names, by code points such as `1F44D`. */
@@ -152,14 +152,14 @@ export class Records {
 
   /** `copySeq` is the number of its copy in the room, if that has no record of its own. */
   message(message: Message, stamps: Stamps, copySeq?: number): object {
-    const { seq, authorId, body, thread, author } = message;
+    const { seq, authorId, thread, author } = message;
     const [user, ts] = [this.#user(authorId), stamps.of(seq)];
     const mentioned = mentionedByName(message, (id) => this.#usernames.get(id) ?? "");
-    const text = mrkdwnOf(body, (key) => {
+    const { text, blocks } = toSlackText(message, (key) => {
       const id = mentioned.get(key);
       return id === undefined ? undefined : this.#user(id);
     });
-    const linked = message.card ? body : withLinksById(body, message.sentAtMs, this.#here);
+    const linked = message.card ? message : withLinksById(message, message.sentAtMs, this.#here);
     return {
       type: "message",
       // A deleted root has none. Mattermost skips Slack's tombstones, and their threads with them.
@@ -169,6 +169,7 @@ export class Records {
       // A guest's list of people lacks those who have left its rooms.
       user_profile: this.#byId.has(authorId) ? undefined : { name: author, real_name: author },
       text: message.deleted ? "This message was deleted." : text,
+      blocks: message.card ? undefined : blocks,
       thread_ts: thread ? ts : stamps.of(message.threadRootSeq),
       reply_count: thread?.replyCount,
       edited: message.version > 0 ? { user, ts: tsOf(message.editedAtMs * 1_000) } : undefined,
@@ -194,7 +195,8 @@ export class Records {
         seq,
         copy_seq: copySeq,
         deleted: message.deleted || undefined,
-        body: text === linked ? undefined : linked,
+        body: text === linked.body ? undefined : linked.body,
+        exact: linked.exact || undefined,
         card: message.card,
         reply_to: stamps.of(message.replyToSeq),
         mentions: orNone(message.mentions)?.map((id) => this.#user(id)),

@@ -8,6 +8,7 @@ import {
   type RequestOf,
   type ResponseOf,
   SINCE_0_4_0,
+  SINCE_0_5_0,
 } from "@parley/protocol";
 
 /** Enough for a change of leader. */
@@ -52,6 +53,10 @@ export class Destination {
   /** Otherwise a server of 0.3.0 is among them. */
   get isUpgraded(): boolean {
     return this.chat.stateVersion >= SINCE_0_4_0;
+  }
+
+  get hasExactForm(): boolean {
+    return this.chat.stateVersion >= SINCE_0_5_0;
   }
 
   /** Takes the step for a few at a time. */

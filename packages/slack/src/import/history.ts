@@ -7,7 +7,6 @@ import {
   type ImportedMessage,
   LIMITS,
   type Reaction,
-  type ServerText,
 } from "@parley/protocol";
 import { emojiNamed } from "../emoji.ts";
 import { keyOfTs, msOfTs } from "../ts.ts";
@@ -17,9 +16,9 @@ import type { Said } from "./days.ts";
 import { chunksOf, type Destination } from "./destination.ts";
 import { type Brought, type Files, filesOf } from "./files.ts";
 import type { Followers } from "./followers.ts";
-import { markdownOf, piecesOf } from "./markdown.ts";
 import { authorOf, idsIn, type People } from "./people.ts";
 import type { References } from "./references.ts";
+import { markdownOf, piecesOf } from "./releases/0.4.0.ts";
 import type { Report } from "./report.ts";
 import type { Place } from "./rooms.ts";
 import { cut, utf8Length } from "./text.ts";
@@ -98,9 +97,15 @@ export class History {
     await files.attach();
     await batches.flush();
     for (const { said, sent, notes } of this.#waiting.splice(0)) {
-      const { body, card } = await references.read(() => this.#wordingOf(said, notes));
+      const { body, exact, card } = await references.read(() => this.#wordingOf(said, notes));
       if (references.missing > 0) report.skip(texts.skipLinks, whereIs(said));
-      const edit = { ...sent, kind: EDIT, body, card: card ? Card.encode(card).finish() : NO_CARD };
+      const edit = {
+        ...sent,
+        kind: EDIT,
+        body,
+        exact,
+        card: card ? Card.encode(card).finish() : NO_CARD,
+      };
       if (body !== sent.body && piecesOf(body).length === 1)
         await batches.add(edit, said.place.name);
     }
@@ -116,13 +121,14 @@ export class History {
       ? await files.bring(firstFiles, `${place.source.id} ${key}`, whereIs(said))
       : NO_FILES;
     const wording = await references.read(() => this.#wordingOf(said, first.notes), key);
-    const { body, card, mentionIds, mentionedAs, previews, problem } = wording;
+    const { body, exact, card, mentionIds, mentionedAs, previews, problem } = wording;
     if (problem) report.skip(problem, whereIs(said));
     const lacksLink = references.missing > 0 && !to.isDry;
     const [start = "", ...moreWords] = piecesOf(body);
     const whole: ImportedMessage = {
       ...blank,
       body: start.trim() === "" && first.clientFileIds.length === 0 ? EMPTY : start,
+      exact,
       card: card ? Card.encode(card).finish() : NO_CARD,
       mentionIds,
       mentionedAs,
@@ -185,19 +191,18 @@ export class History {
       followers.add(accountId, roomId, threadKey || key);
   }
 
-  #wordingOf({ record }: Said, notes: CardPart[]): Wording & { problem?: ServerText } {
-    const { people, references } = this.#parts;
+  #wordingOf({ record }: Said, notes: CardPart[]): Wording {
+    const { people, references, to } = this.#parts;
     try {
       const wording = isFields(record.parley)
-        ? ownWordingOf(record, notes, people, references)
-        : wordingOf(record, notes, references);
+        ? ownWordingOf(record, notes, people, references, to.hasExactForm)
+        : wordingOf(record, notes, references, to.hasExactForm);
       if (wording.card && Card.encode(wording.card).finish().length > LIMITS.cardBytesMax)
         throw new RangeError();
-      if (!wording.isCut) return wording;
-      return { ...wording, problem: texts.skipEnds };
+      return wording;
     } catch {
       const problem = texts.skipLayouts;
-      return { ...wordingOf({ text: record.text }, notes, references), problem };
+      return { ...wordingOf({ text: record.text }, notes, references, to.hasExactForm), problem };
     }
   }
 

@@ -2,7 +2,7 @@
 import { LIMITS, type LinkPreviews } from "@parley/protocol";
 import { cutToBytes } from "@parley/protocol/cards";
 import { urlOf } from "../draft.ts";
-import { unescaped } from "../mrkdwn.ts";
+import { unescaped } from "../escapes.ts";
 import { type Fields, isTrue, textOf } from "../values.ts";
 
 /** A message of Slack's that is shared or linked is no page, and is shown as a quotation. */

@@ -3,25 +3,30 @@ import {
   Card,
   type CardPart,
   type CardSection,
+  type CardSpan,
   LIMITS,
   type LinkPreviews,
   type MentionedNames,
+  type ServerText,
 } from "@parley/protocol";
 import { cutToBytes, elementsIn, partsOf, spansOf, textOfCard } from "@parley/protocol/cards";
+import { type MessageText, parse, type Syntax, textIn } from "@parley/protocol/text";
 import { cleanAttachments, sectionsOfAttachment } from "../attachments.ts";
 import { partsOfBlocks } from "../blocks.ts";
 import { Draft } from "../draft.ts";
 import { partsOfMrkdwn } from "../mrkdwn.ts";
+import { appendParts, treeOfRichText, writeIfFits } from "../tree.ts";
 import { type Fields, fieldsOf, listOf, textOf } from "../values.ts";
-import { markdownOf, showsAlike } from "./markdown.ts";
 import { cardOf } from "./own-card.ts";
 import { idsIn, type People } from "./people.ts";
 import { isPreview, previewsOf } from "./previews.ts";
 import type { References } from "./references.ts";
+import { markdownOf, showsAlike } from "./releases/0.4.0.ts";
 import { cut, shortText, utf8Length } from "./text.ts";
+import { texts } from "./texts.ts";
 
 /** Neither Slack nor Markdown sees anything in a line without these. */
-const MAYBE_MARKED = /[*_~`[\\<>&#|:\n]|^[\s\d-]/;
+const MAYBE_MARKED = /[*_~`[\\<>&@#|:\n]|^[\s\d-]/;
 /** A user group is missing, since only the text has its name. */
 const RICH =
   /^(rich_text(_section|_list|_quote|_preformatted)?|text|link|emoji|user|channel|broadcast|color|date)$/;
@@ -31,13 +36,12 @@ const LINK = /<((?:https?|mailto):[^<>|]*)(?:\|([^<>]*))?>/g;
 const OTHER_LINK = /<(?!https?:|mailto:)([a-z]{2,16}:[^\s<>|]+)(?:\|([^<>]*))?>/g;
 const OWN_LINK = /(?:\[([^[\]\n]*))?\]\((\/r\/\d[^\s()]{0,80})\)/g;
 
-export interface Wording {
-  readonly body: string;
+export interface Wording extends MessageText {
   readonly card?: Card | undefined;
   readonly mentionIds: number[];
   readonly mentionedAs?: MentionedNames | undefined;
   readonly previews?: LinkPreviews | undefined;
-  readonly isCut?: boolean;
+  readonly problem?: ServerText | undefined;
 }
 
 const isKnown = ({ type, elements }: Fields): boolean =>
@@ -45,7 +49,12 @@ const isKnown = ({ type, elements }: Fields): boolean =>
 const plainSection = (parts: CardPart[]): CardSection => ({ framed: false, colour: "", parts });
 
 /** `notes` stand for files that are missing. */
-export function wordingOf(record: Fields, notes: CardPart[], names: References): Wording {
+export function wordingOf(
+  record: Fields,
+  notes: CardPart[],
+  names: References,
+  hasExactForm: boolean,
+): Wording {
   const text = textOf(fieldsOf(record.comment).comment) || textOf(record.text);
   const blocks = listOf(record.blocks);
   const isTyped = blocks.every(({ type }) => type === "rich_text");
@@ -62,6 +71,10 @@ export function wordingOf(record: Fields, notes: CardPart[], names: References):
   if (isBare && given.length === 0 && notes.length === 0 && text !== "" && !MAYBE_MARKED.test(text))
     return { body: text, mentionIds: [] };
 
+  const previews = previewsOf(given.filter(isOfLink));
+  const exact = isBare && hasExactForm && exactWordingOf(text, blocks, notes, names);
+  if (exact) return { ...exact, previews };
+
   let draft = new Draft(names, false);
   let parts = isTyped && text !== "" && !blocks.every(isKnown) ? [] : partsOfBlocks(draft, blocks);
   if (parts.length === 0 || (draft.isCut && isTyped && text !== "")) {
@@ -75,11 +88,12 @@ export function wordingOf(record: Fields, notes: CardPart[], names: References):
       pretext: unlinked(textOf(one.pretext)),
     }),
   );
-  relink([...parts, ...attached.flatMap((section) => section.parts)], names);
+  const allParts = [...parts, ...attached.flatMap((section) => section.parts)];
+  for (const span of allParts.flatMap(spansOf)) relink(span, names);
   const rest = {
     mentionIds: [...draft.mentionIds].slice(0, LIMITS.mentionsMax),
-    previews: previewsOf(given.filter(isOfLink)),
-    isCut: draft.isCut,
+    previews,
+    problem: draft.isCut ? texts.skipEnds : undefined,
   };
   if (isBare) {
     const body = markdownOf([...parts, ...notes]);
@@ -96,6 +110,24 @@ export function wordingOf(record: Fields, notes: CardPart[], names: References):
   return { body, card: fits && body !== "" ? card : undefined, ...rest };
 }
 
+/** What a person typed. Undefined if one body can't hold it. */
+function exactWordingOf(
+  text: string,
+  blocks: readonly Fields[],
+  notes: readonly CardPart[],
+  names: References,
+): Wording | undefined {
+  const draft = new Draft(names, false);
+  const readable = text === "" || blocks.every(isKnown) ? blocks : [];
+  const tree = treeOfRichText(draft, readable, (span) => relink(span, names));
+  const isEmpty = tree.every((block) => textIn(block).trim() === "");
+  const parts = isEmpty ? partsOfMrkdwn(draft, unlinked(draft.text(text))) : [];
+  for (const span of parts.flatMap(spansOf)) relink(span, names);
+  appendParts(tree, [...parts, ...notes]);
+  const written = draft.isCut ? undefined : writeIfFits(tree);
+  return written && { ...written, mentionIds: [...draft.mentionIds].slice(0, LIMITS.mentionsMax) };
+}
+
 /** Slack brackets addresses even in code. */
 function unlinked(text: string): string {
   const words = (_: string, url: string, label = url) => label;
@@ -103,13 +135,11 @@ function unlinked(text: string): string {
 }
 
 /** Slack's blocks escape a bot's addresses, and those of Slack's messages lead to the ones here. */
-function relink(parts: readonly CardPart[], references: References): void {
-  for (const span of parts.flatMap(spansOf)) {
-    if (!span.url.startsWith("http")) continue;
-    const linked = references.fromSlack(span.url);
-    if (linked && /^https?:\S+$/.test(span.text) && !span.code) span.text = linked.label;
-    span.url = linked?.path ?? span.url.replaceAll("&amp;", "&");
-  }
+function relink(span: CardSpan, references: References): void {
+  if (!span.url.startsWith("http")) return;
+  const linked = references.fromSlack(span.url);
+  if (linked && /^https?:\S+$/.test(span.text) && !span.code) span.text = linked.label;
+  span.url = linked?.path ?? span.url.replaceAll("&amp;", "&");
 }
 
 /** Parley's own export has the exact words. Only the ids in them change. */
@@ -118,27 +148,25 @@ export function ownWordingOf(
   notes: CardPart[],
   people: People,
   references: References,
+  hasExactForm: boolean,
 ): Wording {
-  const { body = record.text, card: json, mentions, mentioned_as } = fieldsOf(record.parley);
+  const { body = record.text, exact, card: json, mentions, mentioned_as } = fieldsOf(record.parley);
   const card = json ? cardOf(json) : undefined;
   for (const span of card ? partsOf(card).flatMap(spansOf) : []) {
     span.accountId = people.moved.get(span.accountId) ?? 0;
     if (span.url.startsWith("/")) span.url = references.fromParley(span.url) ?? "";
   }
-  // Here its numbers would lead somewhere else, so a link without a target becomes its label.
-  const relinked = (_: string, label: string | undefined, path: string) => {
-    const moved = references.fromParley(path);
-    if (label === undefined) return moved ? `](${moved})` : "]";
-    return moved ? `[${label}](${moved})` : label;
-  };
-  const words = typeof body === "string" ? body.replace(OWN_LINK, relinked) : "";
+  const words = typeof body === "string" ? body : "";
+  const written =
+    exact === true && hasExactForm ? relinkExact(words, notes, references) : undefined;
   const names = Array.isArray(mentioned_as) ? mentioned_as : [];
   const mentioned = idsIn(mentions)
     .map((id, at) => ({ accountId: people.get(id)?.accountId ?? 0, name: shortText(names[at]) }))
     .filter(({ accountId }) => accountId > 0)
     .slice(0, LIMITS.mentionsMax);
   return {
-    body: [words, markdownOf(notes)].filter(Boolean).join("\n"),
+    ...(written ?? relinkTyped(words, notes, references)),
+    problem: exact === true && !written ? texts.skipLayouts : undefined,
     card,
     mentionIds: mentioned.map(({ accountId }) => accountId),
     mentionedAs:
@@ -146,4 +174,35 @@ export function ownWordingOf(
         ? { names: mentioned.map(({ name }) => cut(name, LIMITS.usernameBytesMax)) }
         : undefined,
   };
+}
+
+/** Here its numbers would lead somewhere else, so a link without a target becomes its label. */
+function relinkTyped(body: string, notes: CardPart[], references: References): MessageText {
+  const words = body.replace(OWN_LINK, (_, label: string | undefined, path: string) => {
+    const moved = references.fromParley(path);
+    if (label === undefined) return moved ? `](${moved})` : "]";
+    return moved ? `[${label}](${moved})` : label;
+  });
+  return { body: [words, markdownOf(notes)].filter(Boolean).join("\n") };
+}
+
+/** The same for an exact body. Undefined if it no longer fits. */
+function relinkExact(
+  body: string,
+  notes: CardPart[],
+  references: References,
+): MessageText | undefined {
+  const text = { body, exact: true };
+  const isUnchanged = notes.length === 0 && !/\]\(\/r\//i.test(body);
+  if (isUnchanged && utf8Length(body) <= LIMITS.bodyBytesMax) return text;
+  const move = (node: Syntax): Syntax => {
+    if (typeof node === "string" || node.kind === "pre") return node;
+    if (node.kind !== "a") return { ...node, children: node.children.map(move) };
+    return node.url.startsWith("/")
+      ? { ...node, url: references.fromParley(node.url) ?? "" }
+      : node;
+  };
+  const tree = parse(text).map(move);
+  appendParts(tree, notes);
+  return writeIfFits(tree);
 }

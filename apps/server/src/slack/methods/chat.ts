@@ -43,10 +43,10 @@ export const CHAT_METHODS: readonly Method[] = [
       const channel = textOf(args.channel);
       const roomId = await (isPerson(channel) ? roomToPostIn : ownRoom)(call, channel);
       const { accountId } = requiredPerson(call, args.user);
-      const { body, card } = await contentFor(call, sourceOf(args), args);
+      const { body, exact, card } = await contentFor(call, sourceOf(args), args);
       if (body === "") throw new SlackError("no_text");
       const threadRootSeq = (await threadOf(call, roomId))?.rootSeq ?? 0;
-      const ephemeral = { roomId, accountId, threadRootSeq, body, card };
+      const ephemeral = { roomId, accountId, threadRootSeq, body, exact, card };
       const shown = bots.call("postEphemeral", ephemeral, caller);
       const { id } = await saying({ NOT_A_MEMBER: "user_not_in_channel" }, shown);
       return { message_ts: tsOfEphemeral(id) };
@@ -69,9 +69,9 @@ export const CHAT_METHODS: readonly Method[] = [
         ...sourceOf({ ...kept, ...Object.fromEntries(given) }),
         fileIds: before?.fileIds,
       };
-      const { body, card, source } = await contentFor(call, merged, args);
+      const { body, exact, card, source } = await contentFor(call, merged, args);
       if (body === "") throw new SlackError("no_text");
-      const updated = bots.call("updatePost", { roomId, seq, body, card, source }, caller);
+      const updated = bots.call("updatePost", { roomId, seq, body, exact, card, source }, caller);
       await saying({ PERMISSION_DENIED: "cant_update_message" }, updated);
       const message = messageOf(call, { ...post, source });
       return { channel: channelOf(call, roomId), ts: message.ts, text: message.text, message };

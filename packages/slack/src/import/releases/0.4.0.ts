@@ -1,8 +1,10 @@
-// What people wrote in Slack, as Markdown, so that it is a message like any other.
+// Slack's formats as typed text, the way that 0.4.0 writes them. A cluster at its state version has
+// no exact form. And a message that needs several bodies must be cut where an earlier import cut
+// it, or repeating the import would lose or double some words.
 
 import { type CardPart, CardPartKind, type CardSpan, LIMITS } from "@parley/protocol";
-import { partsOfMarkdown } from "../rich-text.ts";
-import { cut, utf8Length } from "./text.ts";
+import { partsOfMarkdown } from "../../rich-text.ts";
+import { cut, utf8Length } from "../text.ts";
 
 const { CARD_PART_KIND_QUOTE: QUOTE, CARD_PART_KIND_CODE: CODE } = CardPartKind;
 const FENCE = "```";
