@@ -172,7 +172,7 @@ describe("people at different nodes", () => {
     await expect.poll(shownTo(other)).toEqual([second]);
   });
 
-  test("a draft follows the account, and two offline versions are both kept", async () => {
+  test("a draft follows the account with its file, and two offline versions are both kept", async () => {
     const desk = await stage.member("nomad", { room: "caravan" });
     const phone = await stage.returns("nomad", { room: "caravan", node: 2 });
     const texts = () => Promise.all([desk, phone].map(({ page }) => textIn(composer(page))));
@@ -204,8 +204,18 @@ describe("people at different nodes", () => {
     await phone.page.keyboard.type("Hi. ");
     await expect.poll(() => textIn(composer(phone.page))).toMatch(/^Hi\. Dear/);
 
+    const contract = {
+      name: "contract.txt",
+      mimeType: "text/plain",
+      buffer: Buffer.from("Signed"),
+    };
+    await desk.page.locator(".composer input[type=file]").setInputFiles(contract);
+    await phone.page.locator(".uploads", { hasText: "contract.txt" }).waitFor();
+
     await composer(phone.page).press("Enter");
     await delivered(desk.page, "the plan");
+    await desk.page.getByRole("button", { name: "Save contract.txt" }).waitFor();
+    await desk.page.locator(".uploads").waitFor({ state: "detached" });
     await expect.poll(texts).toEqual(["", ""]);
   });
 });

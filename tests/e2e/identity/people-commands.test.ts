@@ -121,6 +121,14 @@ describe("the command", { timeout: 300_000 }, () => {
     expect(await output("dm bob,gus hello")).toContain("; gus is deactivated");
   });
 
+  it("sends CommonMark, which a forward and a search keep", async () => {
+    await output("register --username hal", "hal");
+    const { message } = await json("send @hal **to**day *only* --format commonmark");
+    expect(message).toMatchObject({ body: "**to**day _only_", exact: true });
+    expect((await json("forward @hal 1 @hal")).message.exact).toBe(true);
+    expect(await output("search today", "hal")).toContain("ann: today only");
+  });
+
   it("P2: sends and forwards once, with files that outlast the original", async () => {
     writeFileSync(join(server.dir, "plan.txt"), "Bring cake.");
     const send = "send @bob the plan --file plan.txt --id plan";

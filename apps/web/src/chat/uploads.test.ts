@@ -44,7 +44,7 @@ function server(refuse: () => ParleyError | undefined = () => undefined) {
   };
   /** As a page that is loaded now sees them. */
   const load = () => new Uploads({ call } as unknown as ParleyClient, store, texts);
-  return { asked, load, takenBack, tellTabs, uploads: load() };
+  return { asked, store, load, takenBack, tellTabs, uploads: load() };
 }
 
 const bytes = Uint8Array.from({ length: LIMITS.fileChunkBytesMax + 9 }, (_, at) => at & 0xff);
@@ -195,4 +195,19 @@ test("waiting messages keep their own files and their order, and one that can't 
   }
   await expect.poll(() => posted).toEqual(["first first.txt", "last last.txt"]);
   expect([takenBack, uploads.of().map(({ name }) => name)]).toEqual([["lost"], ["lost.txt"]]);
+});
+
+test("a file that has expired stays in the draft, and says so", () => {
+  const { uploads } = server();
+  uploads.restore([{ clientFileId: "a", name: "a.pdf", size: 1, atMs: 1 }]);
+  expect(uploads.of()).toMatchObject([{ failure: { reason: "FILE_NOT_FOUND" } }]);
+});
+
+test("the files of a waiting message are marked as sent, until another page takes them back", () => {
+  const { uploads, store, load } = server();
+  uploads.restore([{ clientFileId: "a", name: "a.pdf", size: 1, atMs: Date.now() }]);
+  uploads.send({ body: "" }, () => new Promise(() => {}));
+  expect(store.load()).toMatchObject([{ isSent: true }]);
+  load();
+  expect(store.load()).toMatchObject([{ isSent: false }]);
 });

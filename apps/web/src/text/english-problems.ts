@@ -5,6 +5,8 @@ export const englishProblems = {
   reload: "The server couldn't read that request. Reload the page and try again.",
   otherVersion: "This page doesn't match the server's version. Reload to update.",
   notYet: "Some servers don't support this yet. Try again after they're upgraded.",
+  formatNotYet:
+    "Some servers don't support this formatting yet. Simplify it, or try again after they're upgraded.",
   otherCluster: "This was written for a different cluster. Copy it and send it again.",
   wentWrong: "Something went wrong. Try again, or send this to your admin: {message}",
   givenUp: "The request was cancelled. Try again.",

@@ -74,7 +74,7 @@ export const PROBLEMS: Readonly<
   UNKNOWN_OPERATION: "notYet",
   PROTOCOL_VERSION: "otherVersion",
   WRONG_CLUSTER: "otherCluster",
-  NOT_YET_SUPPORTED: "notYet",
+  NOT_YET_SUPPORTED: { other: "notYet", message: "formatNotYet" },
   UNAUTHENTICATED: "signedOut",
   WRONG_CREDENTIALS: "wrongPassword",
   PERMISSION_DENIED: {

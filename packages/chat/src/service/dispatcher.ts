@@ -40,6 +40,7 @@ import { requestIdOf } from "../request-id.ts";
 import { usernameKeyOf } from "../text.ts";
 import type { Authentication } from "./authentication.ts";
 import { ChunkQueue } from "./chunk-queue.ts";
+import { asksForCommonMark } from "./commonmark.ts";
 import type { NodeTuning } from "./config.ts";
 import { Credentials } from "./credentials.ts";
 import type { FailedSignIns } from "./failed-sign-ins.ts";
@@ -141,7 +142,7 @@ export class Dispatcher implements AskedNode {
       const draft = prepareSend(request, this, actor) as SendCommand;
       const command = commandOf("send", draft, actor);
       this.#rate.take(actor.accountId);
-      this.#parts.writes.propose(command, caller, answer);
+      this.#parts.writes.propose(command, caller, answer, asksForCommonMark(request));
     } catch (cause) {
       answer.reject(ParleyError.from(cause));
     }
@@ -169,7 +170,8 @@ export class Dispatcher implements AskedNode {
     const submit = (resolved: object) => {
       const draft = prepare?.(resolved, this, actor) ?? resolved;
       const command = commandOf(name, draft, actor, requestId);
-      return this.submit(command, caller).then(({ response }) => response);
+      const written = this.submit(command, caller, asksForCommonMark(request));
+      return written.then(({ response }) => response);
     };
     if (username === undefined) return submit(request);
     const submitFor = async (name: string) => {
@@ -179,13 +181,13 @@ export class Dispatcher implements AskedNode {
     return submitFor(username);
   }
 
-  submit(command: Command, caller: Caller): Promise<Written> {
+  submit(command: Command, caller: Caller, isCommonMark = false): Promise<Written> {
     const entry = ENTRIES.get(command.op?.$case ?? "");
     if (entry?.isRateLimited) this.#rate.take(command.accountId);
     if (entry?.command?.audit) command.remote = remoteHost(caller.remote);
     return new Promise((done, reject) => {
       const resolve = (response: Uint8Array, revision: number) => done({ response, revision });
-      this.#parts.writes.propose(command, caller, { resolve, reject });
+      this.#parts.writes.propose(command, caller, { resolve, reject }, isCommonMark);
     });
   }
 

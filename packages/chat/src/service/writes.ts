@@ -12,6 +12,7 @@ import type { AccessCache } from "../access-cache.ts";
 import { rulesOf, versionOf } from "../commands.ts";
 import type { AppliedEntry } from "../entries.ts";
 import { mentionsIn, mostCalledBy } from "../features/messages/index.ts";
+import { convertFromCommonMark } from "./commonmark.ts";
 import type { NodeTuning } from "./config.ts";
 import { type DropReason, FairQueue, type Job, type Owner } from "./fair-queue.ts";
 import type { Clock } from "./ports.ts";
@@ -109,14 +110,15 @@ export class Writes {
     return this.#parts.replica.pendingWrites + this.#queue.waiting;
   }
 
-  propose(command: Command, caller: ProposeOptions, answer: Answer): void {
+  propose(command: Command, caller: ProposeOptions, answer: Answer, isCommonMark = false): void {
     const { replica, tuning } = this.#parts;
     const { accountId, sessionId } = command;
     const refusal = replica.accessCache.refusal(accountId, sessionId);
     if (refusal !== undefined) answer.reject(refusal);
     else if (this.pending >= tuning.pendingWritesMax && !this.#queue.makeRoomFor(accountId)) {
       answer.reject(overloaded());
-    } else this.#queue.add(new Write(this.#parts, this.#queue, command, caller, answer));
+    } else
+      this.#queue.add(new Write(this.#parts, this.#queue, command, caller, answer, isCommonMark));
   }
 }
 
@@ -140,8 +142,9 @@ class Write implements Job, Proposer {
   readonly #parts: Parts;
   readonly #queue: FairQueue;
   readonly #isSend: boolean;
+  readonly #isCommonMark: boolean;
   /** Its mentions are found when its turn comes, so that a flood of long texts stalls nobody. */
-  readonly #unparsed: Written | undefined;
+  #unparsed: Written | undefined;
   readonly #answer: Answer;
   /** Until it is proposed. */
   #command: Command | undefined;
@@ -152,11 +155,15 @@ class Write implements Job, Proposer {
     command: Command,
     caller: ProposeOptions,
     answer: Answer,
+    isCommonMark: boolean,
   ) {
     this.owner = ownerOf(command);
     this.#unparsed = unparsedIn(command);
     this.cost = costOf(command, parts.replica.accessCache);
     if (this.#unparsed) this.cost += costOfMentions(this.#unparsed);
+    // With the whole share, none of the account's writes overtakes it while the parser loads (P3).
+    if (isCommonMark) this.cost += SHARE_US;
+    this.#isCommonMark = isCommonMark;
     this.deadlineMs = caller.deadlineMs;
     this.signal = caller.signal;
     this.#parts = parts;
@@ -169,6 +176,24 @@ class Write implements Job, Proposer {
   start(): void {
     const command = this.#command as Command;
     this.#command = undefined;
+    if (this.#isCommonMark) void this.#convertAndPropose(command);
+    else this.#propose(command);
+  }
+
+  async #convertAndPropose(command: Command): Promise<void> {
+    try {
+      await convertFromCommonMark(command);
+    } catch (cause) {
+      this.#answer.reject(ParleyError.from(cause));
+      // A flood of such texts would otherwise be parsed in one turn.
+      this.#parts.clock.after(SHARE_US / 1_000, () => this.#queue.finish(this));
+      return;
+    }
+    this.#unparsed = unparsedIn(command);
+    this.#propose(command);
+  }
+
+  #propose(command: Command): void {
     const { replica } = this.#parts;
     if (this.#unparsed && command.op) {
       Object.assign(this.#unparsed, mentionsIn(this.#unparsed, replica.accessCache));

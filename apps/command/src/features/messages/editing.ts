@@ -1,4 +1,6 @@
 // Editing and deleting messages.
+
+import type { MessageText } from "@parley/protocol/text";
 import type { Caller } from "../../connect/connection.ts";
 import { inRoom, managingRoom } from "../../connect/kinds.ts";
 import { messageOf } from "../../connect/lookups.ts";
@@ -7,7 +9,7 @@ import { messageNumber } from "../../framework/arguments.ts";
 import { type Commands, rest } from "../../framework/entry.ts";
 import { slash } from "../../terminal/slash.ts";
 import { linesOf } from "../../text/messages.ts";
-import { textOf } from "./sending.ts";
+import { FORMAT, textOf } from "./sending.ts";
 
 export const commands: Commands = {
   "message edit": inRoom({
@@ -15,9 +17,10 @@ export const commands: Commands = {
     takes: {
       seq: MESSAGE,
       body: rest("<text...>", "new text (- for standard input)").map(textOf),
+      convert: FORMAT,
     },
-    async run({ seq, body }, { call, print, roomId }) {
-      const reply = await editMessage({ call }, roomId, seq, body);
+    async run({ seq, body, convert }, { call, print, roomId }) {
+      const reply = await editMessage({ call }, roomId, seq, convert(body));
       print(reply, linesOf([reply.message]));
     },
   }),
@@ -34,8 +37,9 @@ export const commands: Commands = {
 
 export const slashCommands = [
   slash("/edit N TEXT", "edit message N", async ({ client, open }, args) => {
-    const [seq, body] = [args.seq, args.rest || args.fail()];
-    await editMessage(client, open.require().id, seq, body);
+    const { seq } = args;
+    const body = args.rest || args.fail();
+    await editMessage(client, open.require().id, seq, { body });
   }),
 
   slash("/delete N …", "delete messages", ({ open }, args) =>
@@ -44,7 +48,7 @@ export const slashCommands = [
 ];
 
 /** Edits the latest version. If the message is missing, the edit itself says so. */
-async function editMessage(caller: Caller, roomId: number, seq: number, body: string) {
+async function editMessage(caller: Caller, roomId: number, seq: number, text: MessageText) {
   const expectedVersion = (await messageOf(caller, roomId, seq))?.version ?? 0;
-  return await caller.call("edit", { roomId, seq, body, expectedVersion });
+  return await caller.call("edit", { roomId, seq, ...text, expectedVersion });
 }

@@ -13,7 +13,7 @@ import {
   type ScheduleMessageRequest,
   StatusCode,
 } from "@parley/protocol";
-import { type MessageText, typedFormOf } from "@parley/protocol/text";
+import { type MessageText, typedFormOf, write } from "@parley/protocol/text";
 import { type Connected, serverTime } from "../../connect/connection.ts";
 import { unconnected } from "../../connect/kinds.ts";
 import { destination } from "../../connect/lookups.ts";
@@ -37,6 +37,14 @@ import { uploadOf, watched } from "../files/file-transfer.ts";
 const IN_FLIGHT_MAX = 256;
 export const WORDS = rest("[text...]", "message text (- for standard input)");
 export const ID = option("--id <id>", "client message id, which makes retries safe");
+/** Gives the function that makes a message's text. Converting here works with older servers too. */
+export const FORMAT = option("--format <format>", "convert the text from this format")
+  .oneOf(["commonmark"])
+  .map(async (format): Promise<(typed: string) => MessageText> => {
+    if (format === undefined) return (body) => ({ body });
+    const { fromCommonMark } = await import("@parley/protocol/commonmark");
+    return (typed) => write(fromCommonMark(typed));
+  });
 
 export const commands: Commands = {
   "message send": unconnected({
@@ -54,6 +62,7 @@ export const commands: Commands = {
         "remove the place, time and camera from attached photos",
       ),
       stdin: flag("--stdin", "send each line of standard input as a message"),
+      convert: FORMAT,
     },
     async run({ to, words, replyToSeq, threadRootSeq, id, at, paths = [], stdin, ...flags }) {
       if (!stdin && words.length === 0 && paths.length === 0) {
@@ -89,7 +98,7 @@ export const commands: Commands = {
           const clientFileIds = files.map(({ clientFileId }) => clientFileId);
           const message = {
             roomId: room.id,
-            body,
+            ...flags.convert(body),
             clientFileIds,
             replyToSeq: replyToSeq ?? 0,
             threadRootSeq: threadRootSeq ?? 0,
@@ -98,7 +107,7 @@ export const commands: Commands = {
           return await warnOfUnreached(connected, room, message);
         }
         const options = { replyToSeq, threadRootSeq, clientMessageId, files };
-        const send = (text: string) => sendOne(connected, room, { body: text }, options);
+        const send = (text: string) => sendOne(connected, room, flags.convert(text), options);
         if (stdin) await sendLines(client, send, flags.json);
         else await send(body).catch(discarding(client, id === undefined ? files : []));
       });

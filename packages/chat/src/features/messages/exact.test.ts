@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { World } from "../../../test/support/server-world.ts";
 import { team } from "../../../test/support/team.ts";
+import { loadCommonMark } from "../../service/commonmark.ts";
 
 const EXACT = { body: "Pay **to**day", exact: true };
 
@@ -76,4 +77,36 @@ test("an older state refuses the flag", async () => {
   const { ann } = await team(await World.start());
   const send = { roomId: await ann.room("hall", 1), clientMessageId: "1", ...EXACT };
   expect(await ann.refusal("send", send)).toBe("NOT_YET_SUPPORTED");
+});
+
+test("P2, P3: CommonMark is converted before the log, once and in its turn", async () => {
+  await loadCommonMark();
+  const { world, ann, bob, roomId, send, edit } = await hall();
+  const format = "commonmark";
+  const request = { roomId, body: "Pay **to**day, *@bob*", format, clientMessageId: "a" };
+  void world.start("send", request, ann.token);
+  expect(await send({ body: "plain" })).toMatchObject({ seq: 2 });
+  const converted = { body: "Pay **to**day, _@bob_", exact: true, mentions: [bob.id] };
+  expect(await send(request)).toMatchObject({ seq: 1, ...converted });
+  expect(await edit({ body: "*now*", format })).toMatchObject({ body: "_now_", exact: undefined });
+  const dueAtMs = Math.floor(world.clock.wallMs()) + 600_000;
+  await ann.call("scheduleMessage", { roomId, dueAtMs, body: EXACT.body, format });
+  expect((await ann.call("listLater")).items).toMatchObject([{ exact: true }]);
+});
+
+test.each([
+  ["another format", { format: "html" }, "INVALID_ARGUMENT"],
+  ["a format with the flag", { exact: true }, "INVALID_ARGUMENT"],
+  ["CommonMark without words", { body: "[a]: https://a.test" }, "INVALID_ARGUMENT message"],
+  [
+    "CommonMark that grows too long",
+    { body: `[a]: https://a.test/${"a".repeat(9_000)}\n\n[a] [a]` },
+    "TOO_LARGE message",
+  ],
+])("%s is refused, and holds up nothing", async (_, fields, refusal) => {
+  await loadCommonMark();
+  const { ann, roomId, send } = await hall();
+  const request = { roomId, clientMessageId: "a", body: "a", format: "commonmark", ...fields };
+  expect(await ann.refusal("send", request)).toBe(refusal);
+  expect(await send({ body: "next" })).toMatchObject({ seq: 1 });
 });

@@ -14,6 +14,7 @@ import { commandOf, raiseStateVersionCommand } from "../../commands.ts";
 import type { CommandName, CommandOf, Draft } from "../../operation.ts";
 import { STATE_VERSION } from "../../state-version.ts";
 import { SUBSCRIBED } from "./push.ts";
+import { toPushedText } from "./push-content.ts";
 import type { PushRange } from "./push-due.ts";
 import { duePushes } from "./push-due.ts";
 
@@ -217,6 +218,11 @@ test("a long text is cut between characters, and a hidden one stays on the serve
   expect(due().pushes.map(({ payload }) => JSON.parse(payload))).toEqual([
     { roomId, seq, threadRootSeq: 0, author: "anna", room: "general", isGroup: false, text: "" },
   ]);
+});
+
+test("an exact text is pushed as its words, which the worker must not parse again", () => {
+  const pushed = toPushedText({ body: "**to**day \\*a\\*", exact: true });
+  expect(pushed).toEqual({ text: "today *a*", isPlain: true });
 });
 
 test("a recorded push is not due again, and a late result spares a renewed subscription", () => {
