@@ -27,6 +27,7 @@ import { PasswordLinks } from "./checkers/identity/password-links.ts";
 import { Personal } from "./checkers/identity/personal.ts";
 import { Renewals } from "./checkers/identity/renewals.ts";
 import { Drafts } from "./checkers/messages/drafts.ts";
+import { ExactBodies } from "./checkers/messages/exact-bodies.ts";
 import { HiddenHistory, Visibility } from "./checkers/messages/hidden-history.ts";
 import { Linearizability } from "./checkers/messages/linearizability.ts";
 import { P2Once } from "./checkers/messages/p2-once.ts";
@@ -159,6 +160,7 @@ export class Checkers {
       new Personal(report),
       new Settings(report, coverage),
       new Drafts(report, coverage),
+      new ExactBodies(report, coverage),
       new ActivityChecker(report, coverage),
       new Absence(report, coverage),
       new Spellings(report, coverage),

@@ -4,6 +4,7 @@ import {
   ParleyClient,
   ParleyError,
   type SendOptions,
+  type SentText,
   type Transport,
 } from "@parley/client";
 import type { Message } from "@parley/protocol";
@@ -224,20 +225,20 @@ export class ClientHost {
   /** `hashes`: of the files in the options. */
   send(
     roomId: number,
-    body: string,
+    text: SentText,
     options: SendOptions = {},
     hashes: readonly Uint8Array[] = [],
   ): void {
     const sdk = this.sdk;
     const process = this.process;
     if (sdk === undefined || process === undefined) return;
-    const queued = sdk.enqueue(roomId, body, options);
+    const queued = sdk.enqueue(roomId, text, options);
     if (queued.clientMessageId === "") return;
     const operation = this.invoke({
       kind: "send",
       roomId,
       clientMessageId: queued.clientMessageId,
-      body,
+      body: typeof text === "string" ? text : text.body,
       files: hashes,
       ordered: true,
     });

@@ -145,6 +145,7 @@ export const COVERAGE = [
   "pins-of-members",
   "settings-read-back",
   "sections-saved",
+  "exact-bodies",
   "drafts-saved",
   "drafts-in-conflict",
   "presence-told",

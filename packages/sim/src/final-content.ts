@@ -39,7 +39,8 @@ function messagesOf(db: DatabaseSync): Map<number, Message[]> {
   const rows = db
     .prepare(
       `SELECT id, room_id, seq, author_id, client_message_id, body, sent_at_ms, reply_to_seq, deleted,
-       version, edited_at_ms, pinned_revision, thread_root_seq, mentions FROM messages ORDER BY room_id, seq`,
+       version, edited_at_ms, pinned_revision, thread_root_seq, mentions, exact
+       FROM messages ORDER BY room_id, seq`,
     )
     .all();
   for (const row of rows) {
@@ -54,6 +55,7 @@ function messagesOf(db: DatabaseSync): Map<number, Message[]> {
       authorId: Number(row.author_id),
       clientMessageId: String(row.client_message_id),
       body: String(row.body),
+      exact: row.exact === 1 || undefined,
       sentAtMs: Number(row.sent_at_ms),
       replyToSeq: Number(row.reply_to_seq),
       deleted: Number(row.deleted) !== 0,

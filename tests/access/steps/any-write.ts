@@ -120,6 +120,8 @@ function choicesFor(
     threadRootSeq: [0, 1, lastSeq],
     body: ["room", "room", ...names].map((name) => `@${name} ${marker}`),
     text: [marker],
+    exact: [true, false],
+    attached: [{ files: [{ clientFileId: marker, name: marker, size: 1, atMs: 1 }] }],
     clientMessageId: [marker],
     afterClientMessageId: [""],
     clientFileIds: rows.db.all(UNSENT_FILES, accountId),

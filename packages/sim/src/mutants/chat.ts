@@ -332,6 +332,19 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     seedsMax: 12,
   },
   {
+    name: "edit-keeps-form",
+    what: "an edit changes a body, and leaves its flag as it was",
+    edits: [
+      {
+        file: "packages/chat/src/features/messages/editing.ts",
+        search: "isExactAfter(row, command)",
+        replacement: "row.exact",
+      },
+    ],
+    caughtBy: ["exact bodies"],
+    seedsMax: 6,
+  },
+  {
     name: "last-draft-wins",
     what: "a device overwrites a draft that it has not seen",
     edits: [

@@ -2,6 +2,7 @@
 // their mind just as one comes due. The messages go to private rooms in which nobody else writes,
 // because the other checkers account only for what a client has sent.
 import { RoomVisibility } from "@parley/protocol";
+import { EXACT_WORD } from "../checkers/messages/exact-bodies.ts";
 import type { Prng } from "../world/prng.ts";
 import type { Visitor } from "./visitor.ts";
 
@@ -66,18 +67,21 @@ export class Planner {
 
   async #plan(): Promise<void> {
     const { visitor, random } = this.#parts;
-    const [token, roomId, text] = [this.#token, this.#roomId, `plan ${this.#plans++}`];
+    const token = this.#token;
+    const roomId = this.#roomId;
+    const exact = this.#plans % 3 === 2;
+    const text = `${exact ? EXACT_WORD : "plan"} ${this.#plans++}`;
     const aheadMs = random.int(AHEAD_MS_MAX);
     const dueAtMs = this.#inMs(aheadMs);
     const made = await (random.chance(0.6)
-      ? visitor.ask("scheduleMessage", { roomId, body: text, dueAtMs }, token)
+      ? visitor.ask("scheduleMessage", { roomId, body: text, exact, dueAtMs }, token)
       : visitor.ask("addReminder", { text, dueAtMs }, token));
     if (made === undefined || random.chance(0.3)) return;
     const { id } = made;
     await visitor.pause(aheadMs * 1_000 + random.int(STEP_US));
     await random.pick([
       () => visitor.ask("rescheduleLater", { id, dueAtMs: this.#inMs(AHEAD_MS_MAX) }, token),
-      () => visitor.ask("editScheduled", { id, body: `${text}, edited` }, token),
+      () => visitor.ask("editScheduled", { id, body: `${text}, edited`, exact }, token),
       () => visitor.ask("sendScheduled", { id }, token),
       () => visitor.ask("removeLater", { id }, token),
     ])();

@@ -1,7 +1,7 @@
 // Drafts, modelled from the log. A save counts only if it was made from the stored draft, so that
 // no device overwrites words that it has not seen. Each list must match the model at its revision.
 import type { AppliedBatch, CommittedEntry } from "@parley/chat";
-import { SaveDraftResponse } from "@parley/protocol";
+import { type Draft, SaveDraftResponse } from "@parley/protocol";
 import type { Coverage } from "../../coverage.ts";
 import type { Answer, Checker, Report } from "../../observer.ts";
 import { FirstApplied } from "../shared/first-applied.ts";
@@ -9,13 +9,19 @@ import { Timelines } from "../shared/timelines.ts";
 
 const PROPERTY = "drafts";
 
+type Saved = Pick<Draft, "text" | "exact" | "attached" | "revision">;
+
+function describe({ text, exact = false, attached }: Saved): string {
+  return `${text} (exact: ${exact}, files: ${attached?.files.map((one) => one.clientFileId) ?? ""})`;
+}
+
 export class Drafts implements Checker {
   readonly property = PROPERTY;
   readonly #report: Report;
   readonly #coverage: Coverage;
   readonly #first = new FirstApplied();
   /** By "account room thread". */
-  readonly #drafts = new Timelines<{ text: string; revision: number } | undefined>();
+  readonly #drafts = new Timelines<Saved | undefined>();
 
   constructor(report: Report, coverage: Coverage) {
     this.#report = report;
@@ -38,8 +44,11 @@ export class Drafts implements Checker {
       if (SaveDraftResponse.decode(outcome.response).revision < index) continue;
       const { roomId, threadRootSeq, text, baseRevision } = command.op.value;
       const key = `${command.accountId} ${roomId} ${threadRootSeq}`;
-      const isCurrent = baseRevision === (this.#drafts.at(key, index)?.revision ?? 0);
-      if (isCurrent) this.#drafts.set(key, index, { text, revision: index });
+      const before = this.#drafts.at(key, index);
+      const isCurrent = baseRevision === (before?.revision ?? 0);
+      const { exact = text === before?.text && before.exact, attached = before?.attached } =
+        command.op.value;
+      if (isCurrent) this.#drafts.set(key, index, { text, exact, attached, revision: index });
       this.#coverage.add(isCurrent ? "drafts-saved" : "drafts-in-conflict");
     }
   }
@@ -47,10 +56,14 @@ export class Drafts implements Checker {
   onAnswer(client: string, accountId: number, { name, response }: Answer): void {
     if (name !== "listDrafts") return;
     const told = new Map(
-      response.drafts.map((one) => [`${accountId} ${one.roomId} ${one.threadRootSeq}`, one.text]),
+      response.drafts.map((one) => [
+        `${accountId} ${one.roomId} ${one.threadRootSeq}`,
+        describe(one),
+      ]),
     );
     for (const key of new Set([...this.#drafts.keysFrom(`${accountId} `), ...told.keys()])) {
-      const due = this.#drafts.at(key, response.revision)?.text;
+      const saved = this.#drafts.at(key, response.revision);
+      const due = saved && describe(saved);
       if (told.get(key) === due) continue;
       const detail = `${client} reads "${told.get(key)}" as the draft ${key}, which is "${due}"`;
       this.#report({ property: PROPERTY, detail });

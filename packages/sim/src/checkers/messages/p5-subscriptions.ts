@@ -203,6 +203,7 @@ function sameMessage(a: Message, b: Message): boolean {
   return (
     a.id === b.id &&
     a.body === b.body &&
+    a.exact === b.exact &&
     a.deleted === b.deleted &&
     a.version === b.version &&
     a.editedAtMs === b.editedAtMs &&

@@ -97,7 +97,9 @@ export class Search implements Checker {
       if (event?.$case !== "message" && event?.$case !== "messageChanged") continue;
       if (event.$case === "message") said.push(event.value);
       const states = getOrMake(this.#messages, event.value.id, (): Since<Searched>[] => []);
-      const words = new Set(event.value.body.toLowerCase().split(/[^\p{L}\p{N}]+/u));
+      const { body, exact } = event.value;
+      const seen = exact ? body.replaceAll("**", "") : body;
+      const words = new Set(seen.toLowerCase().split(/[^\p{L}\p{N}]+/u));
       states.push({ revision: index, value: { ...event.value, words } });
     }
     this.#visibility.follow(entry, command, said);

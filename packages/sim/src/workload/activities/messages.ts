@@ -1,5 +1,6 @@
 // What people do with messages: write, change, read and search them.
 import { LIMITS, type Message } from "@parley/protocol";
+import { EXACT_WORD } from "../../checkers/messages/exact-bodies.ts";
 import type { Activity, Person } from "./person.ts";
 
 /** Sends of one client that may be under way: beyond it, it waits as a person would. */
@@ -89,7 +90,9 @@ export const MESSAGES = {
   async reply(me, roomId) {
     const message = await recent(me, roomId, 6);
     if (message === undefined || !maySend(me)) return;
-    me.client.send(roomId, me.text("answers\r\n"), { replyToSeq: message.seq });
+    const exact = me.people.texts % 3 === 0;
+    const body = me.text(exact ? `${EXACT_WORD}\r\n` : "answers\r\n");
+    me.client.send(roomId, { body, exact }, { replyToSeq: message.seq });
   },
 
   async edit(me, roomId) {
@@ -101,8 +104,13 @@ export const MESSAGES = {
       (one) => one.authorId === client.accountId && !one.deleted,
     );
     if (own === undefined) return;
-    const body = me.text("puts it\rbetter");
-    await calls.write("edit", { roomId, seq: own.seq, body, expectedVersion: own.version });
+    const exact = me.people.texts % 3 === 0;
+    const fresh = exact
+      ? { body: me.text(EXACT_WORD), exact }
+      : { body: me.text("puts it\rbetter") };
+    // As a client that knows no flag, and leaves the body as it is.
+    const text = own.exact && own.version === 0 ? { body: own.body } : fresh;
+    await calls.write("edit", { roomId, seq: own.seq, ...text, expectedVersion: own.version });
   },
 
   async delete(me, roomId) {

@@ -70,7 +70,10 @@ export const CATCHING_UP = {
     const baseRevision = drafts.find((one) => one.roomId === roomId)?.revision ?? 0;
     const save = (deviceId: string) => {
       const text = random.chance(0.8) ? me.text() : "";
-      return calls.write("saveDraft", { roomId, text, deviceId, baseRevision });
+      const files = text === "" ? [] : [{ clientFileId: text, name: "a.pdf", size: 1, atMs: 1 }];
+      // The other saves are as those of 0.4.0, which knows neither field.
+      const newer = me.people.texts % 2 === 0 && { exact: text !== "", attached: { files } };
+      return calls.write("saveDraft", { roomId, text, deviceId, baseRevision, ...newer });
     };
     await Promise.all(random.pick([["desk"], ["desk", "phone"]]).map(save));
     await calls.look("listDrafts", {});
