@@ -40,6 +40,19 @@ test("an older cluster gets none of it: it stays as failed, and holds up nothing
   expect(client.outbox()[0]).toMatchObject({ ...EXACT, failure: { subject: "message" } });
 });
 
+test("P6: it waits at a node that is cut off, and may have missed the upgrade", async () => {
+  const { client, clock, node } = await worldOf(SINCE_0_4_0);
+  node(1).hasQuorum = false;
+  client.enqueue(1, EXACT);
+  await clock.advance(100);
+  expect(node(1).session.requests).toEqual([]);
+  node(1).session.send({
+    cluster: { ...node(1).view(), hasQuorum: true, stateVersion: SINCE_0_5_0 },
+  });
+  await clock.advance(1_000);
+  expect(sends(node(1).session.requests)).toMatchObject([EXACT]);
+});
+
 test.each([
   [undefined, [{ op: { $case: "edit", value: EXACT } }]],
   [true, []],

@@ -11,11 +11,17 @@ import type { OutboxItem } from "../ports.ts";
 type Op = NonNullable<Request["op"]>;
 
 /** An older server would accept this request, and store a text that means something else. */
-export function refusalBeforeUpgrade(op: Op, stateVersion: number): ParleyError | undefined {
+export function refusalBeforeUpgrade(
+  op: Op,
+  stateVersion: number,
+  hasQuorum: boolean,
+): ParleyError | undefined {
   if (stateVersion >= SINCE_0_5_0) return undefined;
   const texts = op.$case === "importMessages" ? op.value.messages : [op.value];
   if (!texts.some(hasNewerForm)) return undefined;
-  const message = "This formatting works once all servers have been upgraded. Nothing was sent.";
+  // A node that is cut off may have missed the upgrade, so the request waits.
+  if (!hasQuorum) return new ParleyError("NO_QUORUM", "can't reach a majority");
+  const message = "This formatting works once all servers have been upgraded.";
   return new ParleyError("NOT_YET_SUPPORTED", message, { subject: "message" });
 }
 

@@ -250,7 +250,7 @@ function encodeRequest(
 ): Uint8Array | ParleyError {
   try {
     const { op, timeoutMs } = ask.build();
-    const refusal = refusalBeforeUpgrade(op, stateVersion);
+    const refusal = refusalBeforeUpgrade(op, stateVersion, link.hasQuorum);
     if (refusal !== undefined) return refusal;
     const sent = primary?.link === link ? primary : hedge;
     if (sent !== undefined) sent.answerByMs = sent.sentAtMs + timeoutMs + TIMING.overdueMs;
