@@ -29,13 +29,25 @@ interface Edit {
 }
 
 /** Any member can write what this reads, so its time must stay linear in the length (P11). */
-export function withLinksById(text: MessageText, atMs: number, here: Here): MessageText {
+export function withLinksById(
+  text: MessageText,
+  atMs: number,
+  here: Here,
+  tree = parse(text),
+): MessageText {
   const { body } = text;
   if (body.search(ROOM_SIGN) === -1 && !body.includes("/r/")) return text;
-  return text.exact ? linkInTree(text, atMs, here) : { body: linkInSource(body, atMs, here) };
+  const linked = linkInTree(tree, atMs, here);
+  if (linked === undefined) return text;
+  return text.exact ? write(linked) : { body: linkInSource(body, atMs, here) };
 }
 
-function linkInTree(text: MessageText, atMs: number, { rooms, hosts }: Here): MessageText {
+/** Undefined if it has no such link. */
+function linkInTree(
+  tree: readonly Syntax[],
+  atMs: number,
+  { rooms, hosts }: Here,
+): Syntax[] | undefined {
   let signsLeft = NAMINGS_MAX;
   let isChanged = false;
   const linkNames = (prose: string): Syntax[] => {
@@ -59,8 +71,8 @@ function linkInTree(text: MessageText, atMs: number, { rooms, hosts }: Here): Me
     isChanged = true;
     return { ...node, url };
   };
-  const tree = parse(text).flatMap(link);
-  return isChanged ? write(tree) : text;
+  const linked = tree.flatMap(link);
+  return isChanged ? linked : undefined;
 }
 
 /** A typed text keeps its author's spelling. */

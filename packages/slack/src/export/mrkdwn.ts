@@ -20,9 +20,12 @@ const MARKS: Readonly<Record<string, string>> = { strong: "*", em: "_", del: "~"
 const MAYBE_MARKED = /[*_~`[\\<>&@＠#|:\n]|^\s*-/;
 
 /** A record's `text`, and its `blocks` if the message may have formats. */
-export function toSlackText(message: MessageText, find: Find): { text: string; blocks?: Fields[] } {
+export function toSlackText(
+  message: MessageText,
+  find: Find,
+  tree = parse(message),
+): { text: string; blocks?: Fields[] } {
   if (!message.exact && !MAYBE_MARKED.test(message.body)) return { text: message.body };
-  const tree = parse(message);
   const writeProse = (prose: string) => withMentions(prose, find);
   return { text: mrkdwnWith(tree, writeProse), blocks: [toRichText(tree, { writeProse })] };
 }

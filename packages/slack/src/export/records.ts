@@ -11,7 +11,7 @@ import {
   RoomVisibility,
   type UserGroup,
 } from "@parley/protocol";
-import { mentionedByName } from "@parley/protocol/text";
+import { mentionedByName, parse } from "@parley/protocol/text";
 import { type Here, withLinksById } from "./links.ts";
 import { toSlackText } from "./mrkdwn.ts";
 import { type Stamps, tsOf } from "./stamps.ts";
@@ -155,11 +155,15 @@ export class Records {
     const { seq, authorId, thread, author } = message;
     const [user, ts] = [this.#user(authorId), stamps.of(seq)];
     const mentioned = mentionedByName(message, (id) => this.#usernames.get(id) ?? "");
-    const { text, blocks } = toSlackText(message, (key) => {
+    const find = (key: string) => {
       const id = mentioned.get(key);
       return id === undefined ? undefined : this.#user(id);
-    });
-    const linked = message.card ? message : withLinksById(message, message.sentAtMs, this.#here);
+    };
+    const tree = parse(message);
+    const { text, blocks } = toSlackText(message, find, tree);
+    const linked = message.card
+      ? message
+      : withLinksById(message, message.sentAtMs, this.#here, tree);
     return {
       type: "message",
       // A deleted root has none. Mattermost skips Slack's tombstones, and their threads with them.
