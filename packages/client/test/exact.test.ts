@@ -42,7 +42,9 @@ test("an older cluster gets none of it: it stays as failed, and holds up nothing
 
 test("P6: it waits at a node that is cut off, and may have missed the upgrade", async () => {
   const { client, clock, node } = await worldOf(SINCE_0_4_0);
-  node(1).hasQuorum = false;
+  await clock.advance(10);
+  node(1).session.send({ cluster: { ...node(1).view(), hasQuorum: false } });
+  await clock.advance(10);
   client.enqueue(1, EXACT);
   await clock.advance(100);
   expect(node(1).session.requests).toEqual([]);

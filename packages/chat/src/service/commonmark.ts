@@ -27,7 +27,7 @@ export function asksForCommonMark({
 }
 
 /** Changes the command in place. Rejects if the result is no valid body. */
-export async function convertFromCommonMark(command: Command): Promise<void> {
+export async function convertFromCommonMark(command: Command): Promise<undefined> {
   const op = command.op as Op;
   const text = textIn(op);
   if (text === undefined) return;

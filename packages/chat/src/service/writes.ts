@@ -22,6 +22,8 @@ import type { ProposeOptions, Proposer, Replica } from "./replica.ts";
 export const SHARE_US = 25_000;
 /** A command that nobody waits for may still be applied, so it keeps its share a little longer. */
 const ABANDONED_MS = 500;
+/** After a conversion, whose time may include loading the parser. */
+const REST_MS_MAX = 250;
 
 /** Takes the outcome of a request, once. */
 export interface Answer {
@@ -181,16 +183,13 @@ class Write implements Job, Proposer {
   }
 
   async #convertAndPropose(command: Command): Promise<void> {
-    try {
-      await convertFromCommonMark(command);
-    } catch (cause) {
-      this.#answer.reject(ParleyError.from(cause));
-      // A flood of such texts would otherwise be parsed in one turn.
-      this.#parts.clock.after(SHARE_US / 1_000, () => this.#queue.finish(this));
-      return;
-    }
+    const { clock } = this.#parts;
+    const startMs = clock.monotonicMs();
+    const refusal = await convertFromCommonMark(command).catch((cause) => ParleyError.from(cause));
     this.#unparsed = unparsedIn(command);
-    this.#propose(command);
+    // Hard texts take tens of milliseconds. A flood of them gets a quarter of the main loop.
+    const restMs = Math.min(3 * (clock.monotonicMs() - startMs), REST_MS_MAX);
+    clock.after(restMs, () => (refusal ? this.onFailed(refusal) : this.#propose(command)));
   }
 
   #propose(command: Command): void {
