@@ -1,6 +1,6 @@
 import { isRoomCopy, type Message } from "@parley/client/browser";
 import { NOTICE_PREFIX } from "@parley/protocol/text";
-import { useCallback, useState } from "react";
+import { useCallback, useMemo, useState } from "react";
 import { storedInPageLanguage } from "../../text/server-words.ts";
 import { useAuthor, useBlocked } from "../../ui/chat-context.ts";
 import { fullTime } from "../../ui/format.ts";
@@ -24,9 +24,11 @@ export function MessageBody({ message, isBlocked }: { message: Message; isBlocke
   const text = isNotice ? { body: storedInPageLanguage(message.body) } : message;
   const [isShown, setIsShown] = useState(false);
   const isHidden = isBlocked && !isShown;
+  // The files and marks under a text stand on its side.
+  const direction = useMemo(() => directionOfExcerpt(text), [text]);
   const newProse = useCallback(() => referencesIn(message), [message]);
   return (
-    <div className="body" dir="auto">
+    <div className="body" dir={(!isHidden && direction) || "auto"}>
       {deleted ? (
         <p className="deleted">{t("message.deleted")}</p>
       ) : isHidden ? (
