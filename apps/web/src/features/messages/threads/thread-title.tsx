@@ -3,6 +3,7 @@ import type { Message, Room } from "@parley/client/browser";
 import { useListed } from "../../../core/messages/listed.ts";
 import { useBlocked, useChat } from "../../../ui/chat-context.ts";
 import { isDirect, roomName } from "../../../ui/format.ts";
+import { directionOfExcerpt } from "../../../ui/markdown/markdown.tsx";
 import { useMentioned } from "../../../ui/markdown/mentioned.ts";
 import { lineFor } from "../../../ui/markdown/summary.tsx";
 import { t } from "./texts.ts";
@@ -25,7 +26,7 @@ export function ThreadTitle({ room, root }: { room: Room; root: Message | undefi
     <div className="thread-title">
       <h1>{t(isDirect(room) ? "thread.titleTalk" : "thread.title", { name })}</h1>
       <p>
-        {words !== "" && <bdi>{words}</bdi>}
+        {words !== "" && <bdi dir={root && directionOfExcerpt(root)}>{words}</bdi>}
         {count > 0 && <span>{t("message.replies", { count })}</span>}
       </p>
     </div>
