@@ -8,7 +8,7 @@ export { hasMentionSign } from "./mention-sign.ts";
 export * from "./mentions.ts";
 export * from "./names.ts";
 export { normalize } from "./normalize.ts";
-export { formatNumber, type Numbering } from "./numbering.ts";
+export { formatNumber, type Numbering, parseNumber } from "./numbering.ts";
 export { type Format, formatsIn } from "./outline.ts";
 export { lineOf, linksIn, type MessageText, parse, plainTextOf, proseOf } from "./read.ts";
 export * from "./rewrite.ts";

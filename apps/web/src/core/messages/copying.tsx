@@ -67,6 +67,7 @@ function selectedIn(node: Node, range: Range): Node[] {
   if (children.length === 0 && node.hasChildNodes()) return [];
   const copy = elementOf(node.localName, ...children);
   if (node instanceof HTMLAnchorElement) copy.setAttribute("href", node.href);
+  if (node.matches("code[class^=language-]")) copy.className = node.className;
   if (node.matches("li[value]")) copy.setAttribute("value", node.getAttribute("value") ?? "");
   if (node.matches("ol[type]")) copy.setAttribute("type", node.getAttribute("type") ?? "");
   if (node.matches("ol")) copy.setAttribute("start", `${copy.querySelector("li")?.value}`);

@@ -55,7 +55,7 @@ export const CodeBlock = memo(function CodeBlock({ code, language }: CodeBlockPr
   return (
     <div className="code">
       <pre>
-        <code>
+        <code className={language ? `language-${language}` : undefined}>
           {pieces === undefined
             ? code
             : pieces.map(({ text, kind }, at) =>

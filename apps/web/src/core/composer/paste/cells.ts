@@ -30,6 +30,8 @@ export function readCells(text: string): Syntax | undefined {
   const isGrid = rows.every((row) => row.length === head.length);
   const isIndented = body.every(([first]) => first === "");
   if (!isGrid || isIndented || CODE.test(text)) return undefined;
-  const cells = rows.map((row) => row.map(linkAddresses));
+  const cells = rows.map((row) =>
+    row.map((cell): Syntax[] => (cell ? [{ kind: "p", children: linkAddresses(cell) }] : [])),
+  );
   return toTable(cells, true);
 }

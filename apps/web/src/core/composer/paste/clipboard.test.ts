@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { parse, type Syntax } from "@parley/protocol/text";
+import { parse, type Syntax, write } from "@parley/protocol/text";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { outsideData } from "../../../../../../tests/harness/outside-data.ts";
@@ -59,6 +59,7 @@ test.each([
     "a\nb\nc",
     "ol{li:4{p{a}}li:9{p{b}}li:10{p{c}}}",
   ],
+  ["letters", '<ol style="list-style: inside lower-alpha"><li>a', "a", "ol:a{li:1{p{a}}}"],
   ["a countdown", "<ol reversed type=A><li>a<li>b", "a\nb", "ol:A{li:2{p{a}}li:1{p{b}}}"],
   [
     "tasks",
@@ -182,6 +183,9 @@ describe("plain text", () => {
 test.each([
   ["long", "<b>x</b> ".repeat(600_000)],
   ["crowded", "<b>x</b> ".repeat(100_000)],
+  ["wordy", "x ".repeat(900_000)],
+  ["intricate", "<b>x</b> ".repeat(4_000)],
+  ["repetitive", `<a href="https://${"x".repeat(1_900)}">${"x<br>".repeat(2_000)}`],
   ["deep", `${"<div>".repeat(300_000)}x`],
 ])("P11: of HTML that is too %s, the plain text is used", (_, html) => {
   expect(paste(html, "x")).toBe("p{x} -formatting");
@@ -224,7 +228,7 @@ describe("any clipboard", () => {
         `w${at}${htmlGap}`,
       ]);
       const { tree } = readClipboard({ html: html.join(""), text });
-      const shown = tree.map(seen).join("");
+      const shown = parse(write(tree)).map(seen).join("");
       expect(shown.match(/\S*w\S*/g)).toEqual(text.match(/\S+/g));
       const gaps = shown.split(/w\d+/).slice(1);
       for (const [at, { textGap }] of pieces.entries())

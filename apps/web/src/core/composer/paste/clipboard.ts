@@ -1,13 +1,14 @@
 // Reads what is pasted. The clipboard's HTML gives the structure, and its plain text is the check:
 // a reading that lacks one of its words or lines is dropped.
 import { LIMITS } from "@parley/client/browser";
-import { parse, type Syntax } from "@parley/protocol/text";
+import { isTooIntricate, normalize, parse, type Syntax, write } from "@parley/protocol/text";
+import { bytesOf } from "../../../ui/format.ts";
 import { readCells, unquoteCells } from "./cells.ts";
 import { convert } from "./convert.ts";
-import { parseHtml } from "./html.ts";
+import { parseHtml, textContent } from "./html.ts";
 import { keepsText } from "./keeps-text.ts";
 import type { LeftOut } from "./left-out.ts";
-import { unwrapAddedText } from "./paragraphs.ts";
+import { withoutAddedText } from "./paragraphs.ts";
 
 export { type LeftOut, leftOutText } from "./left-out.ts";
 
@@ -22,6 +23,10 @@ export interface Pasted {
   readonly leftOut: readonly LeftOut[];
 }
 
+/** More than a message holds, since hidden text and the line ends between tags count. */
+const TEXT_LENGTH_MAX = 2 * LIMITS.bodyBytesMax;
+/** As JSON. A tree can outgrow its HTML, since each line of a link repeats the address. */
+const TREE_LENGTH_MAX = 400_000;
 /** Word follows each marker with a tab, which would make a table of the list. */
 const TABBED_MARKER = /^( *(?:\(?(?:[\d.]+|[a-z]|[ivx]+)[.)]|[-•·o§▪\p{Co}]))\t(?!.*\t)/gimu;
 
@@ -33,12 +38,17 @@ export function readClipboard(clipboard: Clipboard): Pasted {
     return { tree: [{ kind: "p", children: [text] }], leftOut: html ? ["formatting"] : [] };
   if (html === "") return { tree: readPlainText(text), leftOut: [] };
   const root = parseHtml(html);
-  if (root === undefined) return { tree: readPlainText(text), leftOut: ["formatting"] };
+  if (root === undefined || textContent(root).replace(/[ \t]+/g, "").length > TEXT_LENGTH_MAX)
+    return { tree: readPlainText(text), leftOut: ["formatting"] };
   const lost = new Set<LeftOut>();
   for (const hasLabels of [false, true]) {
     const { tree, leftOut } = convert(root, hasLabels);
-    if (keepsText(tree, text) || (/<t[dh]\b/i.test(html) && keepsText(tree, unquoteCells(text))))
-      return { tree: unwrapAddedText(tree), leftOut };
+    if (JSON.stringify(tree).length > TREE_LENGTH_MAX)
+      return { tree: readPlainText(text), leftOut: ["formatting"] };
+    const copied = normalize(withoutAddedText(tree));
+    const isWhole =
+      keepsText(copied, text) || (/<t[dh]\b/i.test(html) && keepsText(copied, unquoteCells(text)));
+    if (isWhole && fitsInMessage(copied)) return { tree: normalize(tree), leftOut };
     for (const one of leftOut) lost.add(one);
     // Some browsers copy a page's address as a link with its title.
     if (tree.some(isFormatted) && !/^https?:\S+$/.test(text)) lost.add("formatting");
@@ -50,7 +60,12 @@ function readPlainText(text: string): Syntax[] {
   const spaced = text.replace(TABBED_MARKER, "$1 ");
   if (!spaced.includes("\t")) return parse(spaced);
   const table = readCells(text);
-  return table ? [table] : parse(text);
+  const tree = table && normalize([table]);
+  return tree && fitsInMessage(tree) ? tree : parse(text);
+}
+
+function fitsInMessage(tree: readonly Syntax[]): boolean {
+  return !isTooIntricate(tree) && bytesOf(write(tree).body) <= LIMITS.bodyBytesMax;
 }
 
 function isFormatted(node: Syntax): boolean {

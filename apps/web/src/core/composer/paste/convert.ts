@@ -1,5 +1,5 @@
 // Turns a clipboard's HTML into a message's tree, and notes what a message can't hold.
-import type { Syntax } from "@parley/protocol/text";
+import { isLinkUrl, type Syntax } from "@parley/protocol/text";
 import {
   childElements,
   findDescendant,
@@ -11,9 +11,9 @@ import type { LeftOut } from "./left-out.ts";
 import { findWordMarker, isCheckbox, isChecked, numberingOf, OpenLists } from "./lists.ts";
 import { Paragraphs } from "./paragraphs.ts";
 import { breakAround, inheritStyle, isHidden, isLabel, type TextStyle } from "./styles.ts";
-import { isBold, spanOf, tableRows, toCellContent, toGrid, toTable } from "./tables.ts";
+import { isBold, spanOf, tableRows, toGrid, toTable } from "./tables.ts";
 
-const LINK = /^(?:https?:\/\/|mailto:)\P{C}{1,2000}$/iu;
+const URL_LENGTH_MAX = 2_000;
 const EMOJI = /^(?::[\w+-]+:|(?=.?\P{ASCII})[\p{Emoji}\p{EComp}]+)$/u;
 /** Raised text that reads the same on the line: 3rd, 1er, [2], ™. */
 const NO_POWER = /^(?:st|nd|rd|th|e|er|re|ère|ème|[ºª]|TM|\[.*|[^\p{L}\p{N}]*)$/u;
@@ -98,7 +98,7 @@ class Container {
   #withSafeLink(style: TextStyle, outer: TextStyle): TextStyle {
     const { url = "" } = style;
     if (url === "" || url === outer.url) return style;
-    if (LINK.test(url)) return { ...style, url: url.replace(/\s/g, encodeURIComponent) };
+    if (isLinkUrl(url) && url.length <= URL_LENGTH_MAX) return style;
     if (!url.startsWith("#")) this.#conversion.leftOut.add("links");
     return { ...style, url: undefined };
   }
@@ -233,10 +233,10 @@ class Container {
     const grid = isLayout ? undefined : toGrid(rows);
     if (!isLayout && !grid) leftOut.add("formatting");
     const cells = (grid ?? []).map((row) =>
-      row.map((cell) => toCellContent(toBlocks(cell ? [cell] : [], style, this.#conversion))),
+      row.map((cell) => toBlocks(cell ? [cell] : [], style, this.#conversion)),
     );
     const isHeading = (cell: Syntax[], at: number) =>
-      grid?.[0]?.[at]?.name === "th" || cell.every(isBold);
+      grid?.[0]?.[at]?.name === "th" || isBold(cell);
     const table = toTable(cells, cells[0]?.every(isHeading) ?? false);
     for (const child of element.children)
       if (typeof child === "string" || !/^t(?:r|head|body|foot)$/.test(child.name))

@@ -3,7 +3,7 @@
 import { Parser } from "htmlparser2";
 
 const LENGTH_MAX = 2_000_000;
-const ELEMENTS_MAX = 20_000;
+const ELEMENTS_MAX = 10_000;
 const DEPTH_MAX = 100;
 const STYLE_VALUE_LENGTH_MAX = 300;
 
@@ -15,6 +15,7 @@ const PROPERTIES = [
   "font-family",
   "font-style",
   "font-weight",
+  "list-style",
   "list-style-type",
   "mso-list",
   "text-decoration",
@@ -65,7 +66,7 @@ export function parseHtml(html: string): HtmlElement | undefined {
     },
     onclosetag() {
       const element = open.pop();
-      if (element?.name === "style") addRules(rules, textContent(element));
+      if (element?.name === "style") addRules(rules, element.children.splice(0).join(""));
     },
   });
   parser.end(html.replace(/\r\n?/g, "\n"));

@@ -1,6 +1,6 @@
 // The rule for pastes: every word and line of the clipboard's plain text stays, in order.
-import type { Syntax } from "@parley/protocol/text";
-import { BULLET, itemMarker } from "./lists.ts";
+import { formatNumber, type Numbering, type Syntax, textIn } from "@parley/protocol/text";
+import { BULLET } from "./lists.ts";
 
 /** A pattern stands for the ways in which plain text spells a marker that the tree draws. */
 type Word = string | RegExp;
@@ -33,24 +33,18 @@ function splitWords(text: string): string[][] {
 }
 
 /** Each cell begins a line, as it does in the plain text of Google Docs. */
-function toLines(blocks: readonly Syntax[], parent?: Syntax): Word[][] {
+function toLines(blocks: readonly Syntax[], numbering?: Numbering): Word[][] {
   return blocks.flatMap((block): Word[][] => {
     if (typeof block === "string" || ["p", "pre", "th", "td"].includes(block.kind))
-      return splitWords(copiedText(block));
+      return splitWords(textIn(block));
     if (block.kind === "hr") return [[/^[-_*]{3,}$/]];
-    const lines = toLines(block.children, block);
+    const lines = toLines(block.children, block.kind === "ol" ? block.numbering : undefined);
     if (block.kind === "blockquote") return lines.map((line) => [/^>+$/, ...line]);
     if (block.kind !== "li") return lines;
     const { value, isDone } = block;
-    const label = itemMarker(block, parent).slice(0, -1);
+    const label = formatNumber(value ?? 0, numbering);
     const marker = value === undefined ? BULLET : new RegExp(`^\\(?(?:${label}|${value})[.)]$`);
     const box = isDone === undefined ? [] : [isDone ? /^(?:[☑☒]|\[x\])$/i : "☐"];
     return [[marker, ...box, ...(lines[0] ?? [])], ...lines.slice(1)];
   });
-}
-
-/** Without the text that the conversion has added. */
-function copiedText(node: Syntax): string {
-  if (typeof node === "string") return node;
-  return node.kind === "span" ? "" : node.children.map(copiedText).join("");
 }

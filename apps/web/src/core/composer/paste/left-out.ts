@@ -12,7 +12,7 @@ const NAMES = {
   underlining: "paste.underlining",
 } as const;
 
-/** What a clipboard had, and the message lacks. `formatting` says that the plain text was used. */
+/** What a clipboard had, and the message lacks. */
 export type LeftOut = keyof typeof NAMES;
 
 /** One sentence that names them all. Empty if nothing was left out. */

@@ -30,7 +30,7 @@ export class Paragraphs {
     }
   }
 
-  /** For what the plain text lacks, such as the ^ of a power. It is a `span` until unwrapped. */
+  /** For what the plain text lacks, such as the ^ of a power. It is a `span` until normalized. */
   writeAdded(text: string, style: TextStyle): void {
     this.#runs.push({ text, style: { ...style, code: false }, isAdded: true });
   }
@@ -93,26 +93,16 @@ function toText(runs: [Run, ...Run[]]): Syntax[] {
 
 /** Bare addresses become links, as in typed text. Everything else stays literal. */
 export function linkAddresses(text: string): Syntax[] {
-  const nodes = text.split(/(\s+)/).flatMap((word) => {
+  return text.split(/(\s+)/).flatMap((word) => {
     const parts = parseInline(word);
     const shown = parts.map((part) => (typeof part === "string" ? part : part.children[0]));
     return shown.join("") === word ? parts : [word];
   });
-  return joinStrings(nodes);
 }
 
-export function unwrapAddedText(nodes: readonly Syntax[]): Syntax[] {
-  const unwrapped = nodes.flatMap((node): Syntax[] => {
+export function withoutAddedText(nodes: readonly Syntax[]): Syntax[] {
+  return nodes.flatMap((node): Syntax[] => {
     if (typeof node === "string" || node.kind === "pre") return [node];
-    const children = unwrapAddedText(node.children);
-    return node.kind === "span" ? children : [{ ...node, children }];
+    return node.kind === "span" ? [] : [{ ...node, children: withoutAddedText(node.children) }];
   });
-  return joinStrings(unwrapped);
-}
-
-function joinStrings(nodes: readonly Syntax[]): Syntax[] {
-  const all: Syntax[] = [];
-  for (const node of nodes)
-    all.push(typeof node === "string" && typeof all.at(-1) === "string" ? all.pop() + node : node);
-  return all;
 }

@@ -1,7 +1,6 @@
 // Lays cells out in a grid.
-import type { Syntax } from "@parley/protocol/text";
+import { childrenOf, type Syntax } from "@parley/protocol/text";
 import { childElements, type HtmlElement } from "./html.ts";
-import { itemMarker } from "./lists.ts";
 import { isHidden } from "./styles.ts";
 
 /** As many as a message can show. */
@@ -60,22 +59,14 @@ export function toTable(rows: readonly Syntax[][][], hasHead: boolean): Syntax |
   return { kind: "table", children: [...head, { kind: "tbody", children }] };
 }
 
-export function isBold(node: Syntax): node is Exclude<Syntax, string> {
-  return typeof node !== "string" && node.kind === "strong";
+/** Whether each of the blocks is a paragraph in bold. */
+export function isBold(blocks: readonly Syntax[]): boolean {
+  return blocks
+    .flatMap(childrenOf)
+    .every((node) => typeof node !== "string" && node.kind === "strong");
 }
 
-function withoutBold(cell: Syntax[]): Syntax[] {
-  return cell.every(isBold) ? cell.flatMap((node) => node.children) : cell;
-}
-
-/** A cell holds no blocks, so each becomes a line. */
-export function toCellContent(blocks: readonly Syntax[], parent?: Syntax): Syntax[] {
-  const lines = blocks.map((block): Syntax[] => {
-    if (typeof block === "string") return [block];
-    if (block.kind === "p") return block.children;
-    if (block.kind === "pre") return [{ kind: "code", children: block.children }];
-    const inside = toCellContent(block.children, block);
-    return block.kind === "li" ? [`${itemMarker(block, parent)} `, ...inside] : inside;
-  });
-  return lines.flatMap((line, at) => (at === 0 ? line : ["\n", ...line]));
+function withoutBold(blocks: Syntax[]): Syntax[] {
+  if (!isBold(blocks)) return blocks;
+  return blocks.map((block) => ({ kind: "p", children: childrenOf(block).flatMap(childrenOf) }));
 }
