@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { codeOf, reasonOf } from "@parley/platform/errors";
 import { split } from "@parley/platform/streams";
 import { UsageError } from "@parley/platform/usage-error";
+import { decodeText } from "@parley/protocol/text-files";
 import { Decrypter, Encrypter, generateX25519Identity, identityToRecipient } from "age-encryption";
 
 const MAGIC = "age-encryption.org/";
@@ -45,7 +46,7 @@ export function encrypterFor(recipients: readonly string[]): Encrypter {
 export function decrypterFor(keyFile: string): Decrypter {
   const decrypter = new Decrypter();
   try {
-    const identities = readFileSync(keyFile, "utf8").match(/AGE-SECRET-KEY-\S+/g) ?? [""];
+    const identities = decodeText(readFileSync(keyFile)).match(/AGE-SECRET-KEY-[\w-]+/g) ?? [""];
     for (const identity of identities) decrypter.addIdentity(identity);
   } catch (cause) {
     // The library's message may quote the key.

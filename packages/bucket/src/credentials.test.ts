@@ -24,6 +24,8 @@ test("credentials come from the configured file, else from the environment", asy
   expect(await find(undefined, shared)).toEqual(keys("work"));
   await expect(find(file, { AWS_PROFILE: "none" })).rejects.toThrow(/Set both/);
   await expect(find(`${file}-gone`, env)).rejects.toThrow(/No credentials/);
+  writeFileSync(file, `\ufeff${profile("default").replaceAll(" ", "\u00a0")}`, "utf16le");
+  expect(await find(file, env)).toEqual(keys("default"));
 });
 
 test("a secret is the rest of its line", async () => {

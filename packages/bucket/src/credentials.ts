@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { codeOf } from "@parley/platform/errors";
+import { decodeText, readLeniently } from "@parley/protocol/text-files";
 
 export interface Credentials {
   readonly accessKeyId: string;
@@ -17,15 +18,17 @@ export async function findCredentials(
 ): Promise<Credentials> {
   if (file === undefined && env.AWS_ACCESS_KEY_ID) return keysIn(env, "The environment");
   const path = file ?? (env.AWS_SHARED_CREDENTIALS_FILE || join(homedir(), ".aws/credentials"));
-  const text = await readFile(path, "utf8").catch((cause) => {
+  const bytes = await readFile(path).catch((cause) => {
     throw new Error(
       `No credentials for the bucket (${path}: ${codeOf(cause)}). Point ${section}.credentials_file at a readable file, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY instead.`,
     );
   });
   const profile = env.AWS_PROFILE || "default";
-  const [top = "", ...profiles] = text.split(/^\s*\[/m);
-  const lines = profiles.find((one) => one.startsWith(`${profile}]`)) ?? top;
-  return keysIn(settingsIn(lines), `Profile [${profile}] of ${path}`);
+  return readLeniently(decodeText(bytes), (text) => {
+    const [top = "", ...profiles] = text.split(/^\s*\[/m);
+    const lines = profiles.find((one) => one.startsWith(`${profile}]`)) ?? top;
+    return keysIn(settingsIn(lines), `Profile [${profile}] of ${path}`);
+  });
 }
 
 /**

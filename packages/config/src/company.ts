@@ -1,7 +1,9 @@
 // The settings for single sign-on and mail. They stand in the file, and not in the state, so that
 // no backup holds their secrets and no admin can point them at a server of their own.
 
+import { domainToASCII } from "node:url";
 import { isLoopback } from "@parley/platform/addresses";
+import { domainKey } from "@parley/protocol/domains";
 import * as v from "valibot";
 import { list, section } from "./sections.ts";
 import {
@@ -33,10 +35,16 @@ const some = (item: v.GenericSchema<unknown, string>, expected: string) =>
   );
 
 const groups = some(word("a group's name or id"), "groups");
-const domain = written(
-  (value) => /^@?([\w-]+(?:\.[\w-]+)+)$/.exec(String(value).trim())?.[1]?.toLowerCase(),
-  "a domain such as example.org",
-);
+
+/** A name with other letters than ASCII's, in Punycode. Anything else stays as it is. */
+function toAsciiName(name: string): string {
+  return /^(?=.*\P{ASCII})[\p{L}\p{M}\p{N}.-]+$/u.test(name) ? domainToASCII(name) : name;
+}
+
+const domain = written((value) => {
+  const name = toAsciiName(String(value).trim().replace(/^@/, ""));
+  return /^[\w-]+(?:\.[\w-]+)+\.?$/.test(name) ? domainKey(name) : undefined;
+}, "a domain such as example.org");
 
 /** Secrets go there, so it needs TLS unless it is on this machine. */
 export function secureUrlIn(value: unknown): string | undefined {
@@ -108,7 +116,7 @@ export const signOnSettings = v.pipe(
 export type SignOnConfig = v.InferOutput<typeof signOnSettings>;
 
 const hostName = writtenText(
-  (value) => /^[\w.-]{1,253}$/.exec(String(value).trim())?.[0],
+  (value) => /^[\w.-]{1,253}$/.exec(toAsciiName(String(value).trim()))?.[0],
   "a name, without a port",
 );
 

@@ -27,4 +27,3 @@ export { callerOf, LOOPBACK, Networks } from "./networks.ts";
 export type { BackupConfig } from "./schema.ts";
 export { isMap } from "./sections.ts";
 export { sharedSettings } from "./shared-settings.ts";
-export { decode } from "./source.ts";

@@ -11,8 +11,8 @@ import {
 import { formatAddress } from "@parley/platform/addresses";
 import { reasonOf } from "@parley/platform/errors";
 import { pathIn, strayWarning } from "@parley/platform/paths";
+import { decodeText, readLeniently } from "@parley/protocol/text-files";
 import * as v from "valibot";
-import { parseDocument } from "yaml";
 import { restoreSpellings, settingsIn } from "./as-written.ts";
 import type { FilesConfig } from "./buckets.ts";
 import { checkNodes, checkReach } from "./checks.ts";
@@ -39,7 +39,7 @@ import {
   PEER_SECTIONS,
 } from "./schema.ts";
 import { withSlipsChecked } from "./slips.ts";
-import { decode, nameOf, type Path, Source, withPlainSigns } from "./source.ts";
+import { editableDocument, nameOf, type Path, Source } from "./source.ts";
 
 /** A configuration larger than this is a mistake (P11). */
 const FILE_BYTES_MAX = 1024 * 1024;
@@ -279,13 +279,7 @@ export interface ParseOptions {
  * Throws a ConfigError that lists what is wrong, with lines and columns.
  */
 export function parseConfig(file: string, text: string, options: ParseOptions = {}): ClusterConfig {
-  try {
-    return parse(file, text, options);
-  } catch (cause) {
-    const plain = withPlainSigns(text);
-    if (plain === text || !(cause instanceof ConfigError)) throw cause;
-    return parse(file, plain, options);
-  }
+  return readLeniently(text, (one) => parse(file, one, options));
 }
 
 function checkedAgainstSchema(source: Source): ConfigFile {
@@ -403,7 +397,7 @@ export function loadConfig(
     options,
   );
   const removed = removedSectionsIn(dirname(file));
-  const sections = parseDocument(sharedText);
+  const sections = editableDocument(sharedText);
   const everSharedSections = INHERITABLE_SECTIONS.filter(
     (name) => sections.has(name) || removed.includes(name),
   );
@@ -423,8 +417,8 @@ export function removedSectionsIn(folder: string): string[] {
 
 /** A server's own `timing`, `autopilot` and `peer_transport` apply only until they are shared. */
 function withoutShared(ownText: string, sharedText: string): string {
-  const own = parseDocument(ownText, { schema: "failsafe" });
-  const shared = parseDocument(sharedText);
+  const own = editableDocument(ownText, { schema: "failsafe" });
+  const shared = editableDocument(sharedText);
   const inBoth = PEER_SECTIONS.filter((name) => own.has(name) && shared.has(name));
   for (const name of inBoth) own.delete(name);
   return inBoth.length === 0 ? ownText : own.toString();
@@ -442,5 +436,5 @@ function textOf(file: string): string {
     const message = `is too large for a configuration (over ${FILE_BYTES_MAX} bytes)`;
     throw new ConfigError(file, [{ message }]);
   }
-  return decode(bytes);
+  return decodeText(bytes);
 }

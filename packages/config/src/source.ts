@@ -1,4 +1,6 @@
 // The YAML of a configuration: what it says, and where.
+
+import { withPlainSigns } from "@parley/protocol/text-files";
 import {
   Document,
   isMap,
@@ -6,7 +8,9 @@ import {
   isScalar,
   LineCounter,
   parseAllDocuments,
+  parseDocument,
   type Scalar,
+  type SchemaOptions,
   visit,
 } from "yaml";
 import { ConfigError, type ConfigProblem } from "./config-error.ts";
@@ -33,22 +37,10 @@ export class Spelling {
   }
 }
 
-/** Windows writes UTF-16, which shows by its zero bytes. Old editors end lines with a CR. */
-export function decode(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  const isLittle = second === 0 || (first === 0xff && second === 0xfe);
-  const isBig = first === 0 || (first === 0xfe && second === 0xff);
-  const encoding = isLittle ? "utf-16le" : isBig ? "utf-16be" : "utf-8";
-  return new TextDecoder(encoding).decode(bytes).replace(/\r(?!\n)/g, "\n");
-}
-
-/** Undoes typographic spaces and quotes, and comments out Markdown fences. Nothing moves. */
-export function withPlainSigns(text: string): string {
-  return text
-    .replace(/[\u00a0\u2000-\u200a\u202f\u3000]/g, " ")
-    .replace(/[\u201c-\u201f]/g, '"')
-    .replace(/[\u2018-\u201b]/g, "'")
-    .replace(/^`(?=``)/gm, "#");
+/** For editing a file that `parseConfig` has accepted, which it may have had to clean. */
+export function editableDocument(text: string, options?: SchemaOptions): Document {
+  const document = parseDocument(text, options);
+  return document.errors.length === 0 ? document : parseDocument(withPlainSigns(text), options);
 }
 
 /** An empty setting counts as absent, except `autopilot`, which is on by being there. */

@@ -90,3 +90,10 @@ test("any value in any field gives a plan or a sentence", () => {
   });
   fc.assert(property, { seed: 1, numRuns: 300 });
 });
+
+test("a manifest survives a copy from a document or a chat", () => {
+  const curly = JSON.stringify(parse(YAML)).replace(/"(.*?)"/g, "“$1”");
+  for (const text of [curly, YAML.replaceAll(" ", "\u00a0"), `\`\`\`yaml${YAML}\`\`\``])
+    expect(readManifest(text)).toEqual(readManifest(YAML));
+  expect(readManifest(YAML.replace("Poll Bot", "“Poll”")).change.displayName).toBe("“Poll”");
+});

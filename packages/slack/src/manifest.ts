@@ -10,6 +10,7 @@ import {
   type ServerText,
 } from "@parley/protocol";
 import { cutToBytes } from "@parley/protocol/cards";
+import { readLeniently } from "@parley/protocol/text-files";
 import { parse } from "yaml";
 import { EVENTS } from "./events.ts";
 import { texts } from "./texts.ts";
@@ -69,7 +70,10 @@ export interface AppPlan {
 
 /** Throws INVALID_ARGUMENT with a sentence that names the cause. */
 export function readManifest(text: string): AppPlan {
-  const root = documentIn(text);
+  return readLeniently(text, (one) => toPlan(documentIn(one)));
+}
+
+function toPlan(root: Fields): AppPlan {
   const [features, settings] = [fieldsOf(root.features), fieldsOf(root.settings)];
   const subscriptions = fieldsOf(settings.event_subscriptions);
   const oauth = fieldsOf(root.oauth_config);

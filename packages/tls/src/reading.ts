@@ -4,6 +4,7 @@ import { readFileSync, statSync } from "node:fs";
 import { isIP } from "node:net";
 import type { TlsFiles } from "@parley/config";
 import { attempt, reasonOf } from "@parley/platform/errors";
+import { decodeKeyFile } from "@parley/protocol/text-files";
 import { type CertifiedName, certifiedNameOf, describeName } from "./certified-name.ts";
 import { inOneLine, isEarly, issuersOf, parseCertificates, untimely } from "./chain.ts";
 
@@ -46,7 +47,7 @@ function readPem(file: string, what: string): string {
   try {
     const { size } = statSync(file);
     if (size > FILE_BYTES_MAX) throw new Error(`it is ${size} bytes`);
-    return readFileSync(file, "utf8");
+    return decodeKeyFile(readFileSync(file));
   } catch (cause) {
     throw new CertificateError(`${file}: ${what} cannot be read (${reasonOf(cause)})`);
   }

@@ -1,5 +1,6 @@
 import type { AccountRow } from "../../../packages/chat/src/state/tables.ts";
-import { type Company, hashOf, type Person, SCIM_SECRET, type Secret } from "../company.ts";
+import { STATE_VERSION_0_5_0 } from "../../../packages/chat/src/state-version.ts";
+import { Breach, type Company, hashOf, type Person, SCIM_SECRET, type Secret } from "../company.ts";
 import { logIn, type Session, sessionsOf } from "../tries.ts";
 import { disconnect, forgetRecords, isManaged, signOn } from "./outside.ts";
 import { join } from "./rooms.ts";
@@ -52,6 +53,13 @@ async function replaceLink(
   if (address.isByAdmin && address.by !== issuerId) address.isVoid = true;
 }
 
+async function inviteUnderOtherSpelling(company: Company, email: string, token: string) {
+  if (company.rows.meta.stateVersion < STATE_VERSION_0_5_0) return;
+  const request = { username: "twin", email: `${email}.`, secret: company.newSecret() };
+  if (await company.call("createAccount", request, token))
+    throw new Breach("P14: another spelling of an email address gets a second account");
+}
+
 export const ACCOUNT_STEPS = {
   async createAccount(turn, company) {
     const admin = turn.admin();
@@ -65,6 +73,7 @@ export const ACCOUNT_STEPS = {
     const { id: accountId } = reply.account;
     turn.touch(accountId);
     if (reply.created) gaveAddress(company, admin.account, accountId, email);
+    if (reply.created && email) await inviteUnderOtherSpelling(company, email, admin.token);
     const issuerId = admin.account.id;
     gaveLink(turn, admin, { kind: "link", person, accountId, value: secret, issuerId });
     if (email && turn.of([true, false])) await company.call("mailLink", { username }, admin.token);

@@ -6,6 +6,7 @@ import type { ServerNode } from "@parley/config";
 import { type OperatorAccess, operatorAccess } from "@parley/config/secrets";
 import { isLoopback, isSameAddress } from "@parley/platform/addresses";
 import { attempt } from "@parley/platform/errors";
+import { decodeText } from "@parley/protocol/text-files";
 
 export const LOCAL_FILE = "config.yaml";
 /** Ten times what the longest list of nodes takes. */
@@ -39,8 +40,7 @@ export async function localCluster(folder = process.cwd()): Promise<LocalCluster
   const path = join(folder, LOCAL_FILE);
   const found = attempt(() => statSync(path));
   if (!found?.isFile() || found.size === 0 || found.size > FILE_BYTES_MAX) return undefined;
-  // Without its zero bytes, UTF-16 passes too.
-  const text = attempt(() => readFileSync(path, "latin1").replaceAll("\0", ""));
+  const text = attempt(() => decodeText(readFileSync(path)));
   if (!text?.includes("db_path")) return undefined;
   // Another user could have it name a port of theirs, and collect passwords there.
   const user = process.getuid?.();

@@ -9,6 +9,7 @@ import { attempt, reasonOf } from "@parley/platform/errors";
 import { givenPath } from "@parley/platform/paths";
 import { UsageError } from "@parley/platform/usage-error";
 import { ParleyError } from "@parley/protocol";
+import { decodeKeyFile } from "@parley/protocol/text-files";
 import { handshake, verdictText } from "@parley/tls";
 import type { CommonFlags } from "./options.ts";
 import { savedSignIns } from "./saved-sign-ins.ts";
@@ -29,7 +30,7 @@ function existing(...parts: string[]): string | undefined {
 
 function read(file: string): Buffer {
   try {
-    return readFileSync(file);
+    return Buffer.from(decodeKeyFile(readFileSync(file)));
   } catch (cause) {
     throw new UsageError(`${file} cannot be read (${reasonOf(cause)}).`);
   }

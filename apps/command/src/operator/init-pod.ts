@@ -8,6 +8,7 @@ import { replaceFile, writePrivately } from "@parley/platform/files";
 import { givenPath } from "@parley/platform/paths";
 import { UsageError } from "@parley/platform/usage-error";
 import { ParleyError } from "@parley/protocol";
+import { decodeText } from "@parley/protocol/text-files";
 import { askStatus } from "../connect/cluster-client.ts";
 import { nodeNumber, wholeNumber } from "../framework/arguments.ts";
 import { type Commands, option, plain, required } from "../framework/entry.ts";
@@ -37,7 +38,7 @@ export const commands: Commands = {
     async run(flags) {
       writePrivately();
       const { loadConfig, ownNode } = await import("@parley/config");
-      replaceFile(flags.config, podConfig(readFileSync(flags.settings, "utf8"), flags));
+      replaceFile(flags.config, podConfig(decodeText(readFileSync(flags.settings)), flags));
       const config = loadConfig(flags.config);
       const self = ownNode(config, flags.id);
       if (self === undefined) throw new Error(`${flags.config} lacks node ${flags.id}.`);

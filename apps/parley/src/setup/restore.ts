@@ -13,11 +13,12 @@ import {
 import { remainsAt } from "@parley/backup/unfinished-restore";
 import { printLines } from "@parley/command/framework";
 import { epochLines } from "@parley/command/operating";
-import { decode, type ServerNode } from "@parley/config";
+import type { ServerNode } from "@parley/config";
 import type { ServerFolder } from "@parley/config/managed";
 import { attempt } from "@parley/platform/errors";
 import { UsageError } from "@parley/platform/usage-error";
 import type { SharedSettings } from "@parley/protocol";
+import { decodeText } from "@parley/protocol/text-files";
 import { needsEarlierSecret, unseal } from "@parley/server/records";
 import type { InitFlags } from "./commands.ts";
 import { askStarted } from "./service.ts";
@@ -104,7 +105,7 @@ export function settingsOfBackup(
 }
 
 function secretIn(path: string): string {
-  const secret = attempt(() => decode(readFileSync(path)).trim());
+  const secret = attempt(() => decodeText(readFileSync(path)).trim());
   if (secret) return secret;
   throw new UsageError(`${path} cannot be read, or is empty.`);
 }

@@ -1,16 +1,16 @@
 // Secrets that the operator gives in a file, or else in the environment.
 import { readFileSync } from "node:fs";
 import type { ClusterConfig, MailConfig, ServerNode } from "@parley/config";
-import { decode } from "@parley/config";
 import { SecretError } from "@parley/config/secrets";
 import { reasonOf } from "@parley/platform/errors";
+import { decodeText } from "@parley/protocol/text-files";
 import { serviceAccountIn } from "./service-account.ts";
 
 /** Throws a SecretError if the file can't be read, or if there is neither. */
 function givenSecret(setting: string, file: string | undefined, variable: string): string {
   let secret = process.env[variable] ?? "";
   try {
-    if (file !== undefined) secret = decode(readFileSync(file));
+    if (file !== undefined) secret = decodeText(readFileSync(file));
   } catch (cause) {
     throw new SecretError(`${setting}: ${file} cannot be read (${reasonOf(cause)})`);
   }

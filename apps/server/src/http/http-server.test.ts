@@ -130,6 +130,7 @@ test("the page is for whoever asks by a member's name, and others are told what 
   const running = await serve();
   expect(await ask(running, "/", { host: MEMBER })).toEqual([200, "the page"]);
   expect(await ask(running, "/", { host: "10.0.0.1:8400" })).toEqual([200, "the page"]);
+  expect(await ask(running, "/", { host: MEMBER.replace(/:|$/, ".$&") })).toEqual([307, ""]);
   const [status, body] = await ask(running, "/", { host: "127.0.0.1:8400" });
   expect([status, body]).toEqual([421, expect.stringContaining("proxy_set_header Host")]);
 });

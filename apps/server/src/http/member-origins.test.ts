@@ -9,6 +9,9 @@ function originsOf(addresses: readonly string[], isSecure = false): MemberOrigin
 
 test.each([
   ["Server1:8400", "server1:8400"],
+  ["server1:8400", "server1.:8400"],
+  ["https://one.example.org.", "one.example.org"],
+  ["https://bücher.example", "xn--bcher-kva.example."],
   ["10.0.0.5:80", "10.0.0.5"],
   ["10.0.0.5:80", "10.0.0.5:80"],
   ["[FD00:0::1]:8400", "[fd00::1]:8400"],
@@ -57,4 +60,14 @@ test("members behind a proxy are known by their public URLs, and this one by its
   expect(behind.hostProblem("three.example.org")).toMatch("proxy_set_header Host");
   const host = "one.example.org";
   expect(behind.sessionProblem({ host, origin: "http://two.example.org" })).toBeDefined();
+});
+
+test("only a member's name with a final dot is redirected", () => {
+  const origins = originsOf(["https://one.example.org"]);
+  expect(origins.redirectFor("One.example.org.")).toBe("https://one.example.org");
+  expect(origins.redirectFor("One.example.org:443")).toBeUndefined();
+  for (const host of ["one.example.org..", "one.example.org.:8", "one.example.org.other.example"]) {
+    expect(origins.redirectFor(host)).toBeUndefined();
+    expect(origins.hostProblem(host)).toBeDefined();
+  }
 });

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { createSecureContext, type SecureContext } from "node:tls";
 import type { HttpsConfig } from "@parley/config";
 import { reasonOf } from "@parley/platform/errors";
+import { decodeKeyFile } from "@parley/protocol/text-files";
 import { CertificateError } from "@parley/tls";
 
 /** PEM. */
@@ -35,7 +36,8 @@ export function ownCertificate(https: HttpsConfig, known?: Loaded): Loaded | und
   const { certificate_file: certFile, key_file: keyFile, domain } = https;
   if (certFile === undefined || keyFile === undefined) return undefined;
   try {
-    const [cert, key] = [readFileSync(certFile, "utf8"), readFileSync(keyFile, "utf8")];
+    const cert = decodeKeyFile(readFileSync(certFile));
+    const key = decodeKeyFile(readFileSync(keyFile));
     if (cert === known?.cert && key === known.key) return known;
     const own = loaded({ cert, key });
     if (own.certificate.checkHost(domain) !== undefined) return own;

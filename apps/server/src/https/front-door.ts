@@ -14,6 +14,7 @@ import {
   type OrderCertificatesRequest,
   type OrderCertificatesResponse,
 } from "@parley/protocol";
+import { domainKey } from "@parley/protocol/domains";
 import { hasChat } from "@parley/protocol/health";
 import { HttpError } from "../http/exchange.ts";
 import type { Route } from "../http/route.ts";
@@ -58,7 +59,7 @@ export class FrontDoor {
 
   /** For a TLS server. Any other name, or none, gets the node's own certificate. */
   readonly SNICallback = (name: string, done: (error: null, context?: SecureContext) => void) =>
-    done(null, this.#certificateFor(name.toLowerCase())?.context);
+    done(null, this.#certificateFor(domainKey(name))?.context);
 
   readonly job = (host: ChatJobHost): LeaderJob => {
     const issued = new SealedRecord<Issued>(

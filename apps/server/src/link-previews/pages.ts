@@ -6,6 +6,7 @@ import { brotliDecompress, constants, unzip } from "node:zlib";
 import type { Allowance } from "@parley/platform/outgoing";
 import { type Answer, HttpClient, type Policy } from "@parley/platform/outgoing";
 import { dropOldest, LIMITS } from "@parley/protocol";
+import { domainKey } from "@parley/protocol/domains";
 import { imageSize } from "image-size";
 import { headOf } from "./head.ts";
 
@@ -42,11 +43,14 @@ export class Pages {
         const own = ownHosts().flatMap(
           (one) => URL.parse(one.includes("://") ? one : `http://${one}`) ?? [],
         );
-        if (url.username || url.password || own.some(({ host }) => host === url.host)) return false;
+        const named = own.filter(({ hostname }) => domainKey(hostname) === domainKey(url.hostname));
+        if (url.username || url.password || named.some(({ port }) => port === url.port))
+          return false;
         if (addresses.every((address) => networks.has(address))) return true;
         const local = Object.values(networkInterfaces()).flatMap((all) => all ?? []);
         const isOwn =
-          own.some(({ hostname }) => hostname === url.hostname || addresses.includes(hostname)) ||
+          named.length > 0 ||
+          own.some(({ hostname }) => addresses.includes(hostname)) ||
           local.some(({ address }) => addresses.includes(address));
         return url.port === "" && !isOwn;
       },

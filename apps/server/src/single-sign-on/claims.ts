@@ -2,6 +2,7 @@
 import type { Claims } from "@parley/chat";
 import { signOnFailed } from "@parley/chat/identity";
 import { GOOGLE, isEntra, isSharedIssuer, isTenantGuest, type SignOnConfig } from "@parley/config";
+import { domainKey, emailKey } from "@parley/protocol/domains";
 import { texts } from "./texts.ts";
 
 type Said = Readonly<Record<string, unknown>>;
@@ -39,7 +40,8 @@ export function readClaims(config: SignOnConfig, idToken: Said, userInfo: Said =
   checkIssuer(config);
   const said = { ...userInfo, ...idToken };
   const [issuer, subject, typed] = [textOf(said.iss), textOf(said.sub), textOf(said.email)];
-  const vouches = (one: Said) => one.email === typed && verificationIn(one);
+  const vouches = (one: Said) =>
+    emailKey(textOf(one.email)) === emailKey(typed) && verificationIn(one);
   const email = config.trust_email || [idToken, userInfo].some(vouches) ? typed : "";
   // Anybody can open a Google account with their address at work, and keep it after leaving.
   checkDomain(
@@ -74,7 +76,7 @@ function checkDomain(
   said: Said,
   verified: string,
 ): void {
-  if (allowed === undefined || (verified.includes("@") && allowed.includes(domain.toLowerCase())))
+  if (allowed === undefined || (verified.includes("@") && allowed.includes(domainKey(domain))))
     return;
   if (textOf(said.email) === "") throw signOnFailed(texts.noClaim);
   if (verified === "" && verificationIn(said) === undefined) {

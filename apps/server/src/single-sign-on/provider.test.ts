@@ -170,3 +170,15 @@ test.for(["common", "Organizations", "consumers"])("Entra's %s needs allowed_dom
   expect(() => read("")).toThrow("admits any Microsoft account");
   expect(read("allowed_domains: example.org").email).toBe(EMAIL.email);
 });
+
+test.for(["Bücher.example.", "xn--bcher-kva.example"])(
+  "%s allows each of its spellings",
+  (name) => {
+    const iss = "https://id.example.org";
+    const config = configOf(iss, `allowed_domains: ${name}`);
+    const read = (email: string) => readClaims(config, { iss, email, email_verified: true }).email;
+    for (const email of ["a@BÜCHER.example", "a@xn--bcher-kva.example."])
+      expect(read(email)).toBe(email);
+    expect(() => read("a@bucher.example")).toThrow("Sign in with your account at");
+  },
+);

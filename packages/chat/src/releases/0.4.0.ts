@@ -21,3 +21,5 @@ export const letsBotsModerate = isOf040;
 export const undoLeavesSettings = isOf040;
 /** Imports and their corrections ignored bots' holders, deactivations, ids and legal holds. */
 export const importsIgnoreAccess = isOf040;
+/** Two spellings of a domain made two email addresses. */
+export const comparesDomainsAsSpelt = isOf040;

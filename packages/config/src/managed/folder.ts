@@ -6,8 +6,9 @@ import { INHERITABLE_SECTIONS } from "@parley/cluster/config";
 import { replaceDurably } from "@parley/platform/files";
 import { UsageError } from "@parley/platform/usage-error";
 import type { SharedSettings } from "@parley/protocol";
+import { decodeText } from "@parley/protocol/text-files";
 import { syncDirectoryOf } from "@parley/store/files";
-import { parseDocument, stringify } from "yaml";
+import { type Document, stringify } from "yaml";
 import {
   CA_FILE,
   CERTS_FOLDER,
@@ -22,6 +23,7 @@ import {
   removedSectionsIn,
   type ServerNode,
 } from "../load.ts";
+import { editableDocument } from "../source.ts";
 import { pinOf } from "./join-token.ts";
 import { STORED_FILE, sectionsOf, settingsDocument } from "./settings.ts";
 
@@ -143,16 +145,20 @@ export class ServerFolder {
     this.write("config", `${heading}\n${stringify(config)}`);
   }
 
+  #editConfig(): Document {
+    return editableDocument(decodeText(readFileSync(this.pathOf("config"))));
+  }
+
   /** Keeps all else in the file as the operator has left it. */
   writeMembers(members: readonly string[]): void {
-    const document = parseDocument(this.read("config"));
+    const document = this.#editConfig();
     if (members.length > 0) document.set("join", members);
     else document.delete("join");
     this.write("config", document.toString());
   }
 
   writePlace(place: Place): void {
-    const document = parseDocument(this.read("config"));
+    const document = this.#editConfig();
     for (const [key, value] of Object.entries(settingsOfPlace(place)))
       document.setIn(["nodes", 0, key], value);
     const text = document.toString();

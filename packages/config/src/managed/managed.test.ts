@@ -64,7 +64,15 @@ test("shared settings keep their spelling, take their files along, and fit befor
   };
   writeFileSync(join(folder.path, "secret"), "hush\n");
   const signOn = "{issuer: 'https://id.example', client_id: 007, client_secret_file: secret}";
-  for (const yaml of [`\ufeff---\r\nsign_on: ${signOn}\r\n...\r\n`, `{sign_on: ${signOn}}`]) {
+  const block = `sign_on:\n  ${signOn.slice(1, -1).replaceAll(", ", "\n  ")}`;
+  for (const yaml of [
+    `\ufeff---\r\nsign_on: ${signOn}\r\n...\r\n`,
+    `{sign_on: ${signOn}}`,
+    block.replace(": ", ":\u00a0"),
+    block.replaceAll(": ", ":\u00a0"),
+    block.replaceAll(" ", "\u00a0"),
+    `\`\`\`yaml\n${block}\n\`\`\``,
+  ]) {
     const settings = withDomain(collected(yaml), "chat.example.org");
     expect(settings.files).toEqual([
       { path: expect.stringMatching(/^secrets\//), content: "hush\n" },

@@ -6,9 +6,9 @@ import { reasonOf } from "@parley/platform/errors";
 import { pathIn } from "@parley/platform/paths";
 import { UsageError } from "@parley/platform/usage-error";
 import type { SettingsFile, SharedSettings } from "@parley/protocol";
+import { decodeText, readLeniently } from "@parley/protocol/text-files";
 import { type Document, isMap, isScalar, parseDocument, stringify, visit } from "yaml";
 import { PEER_SECTIONS, SHARED_SECTIONS } from "../schema.ts";
-import { decode } from "../source.ts";
 
 export const NO_SETTINGS: SharedSettings = { yaml: "", files: [] };
 const FILE_BYTES_MAX = 32 * 1024;
@@ -26,7 +26,7 @@ export function fingerprintOf({ yaml }: SharedSettings): string {
 function textAt(path: string): string {
   try {
     if (statSync(path).size > FILE_BYTES_MAX) throw new Error("it is larger than 32 KiB");
-    return decode(readFileSync(path));
+    return decodeText(readFileSync(path));
   } catch (cause) {
     throw new UsageError(`${path} cannot be read (${reasonOf(cause)}).`);
   }
@@ -62,7 +62,16 @@ function textOf(document: Document): string {
 
 /** Reads the settings at `path`, and each file that a setting such as `password_file` names. */
 export function collectSettings(path: string): SharedSettings {
-  const document = settingsDocument(textAt(path));
+  return readLeniently(textAt(path), (text) => collectFiles(settingsDocument(text), path));
+}
+
+function collectFiles(document: Document, path: string): SharedSettings {
+  // YAML reads a section as one long value if a no-break space follows each of its colons.
+  const joined = SHARED_SECTIONS.find((name) => {
+    const section = document.get(name);
+    return typeof section === "string" && /^\w+:\s/.test(section);
+  });
+  if (joined !== undefined) throw new UsageError(`"${joined}" must be a section, not a value.`);
   const files: SettingsFile[] = [];
   visit(document, {
     Pair(_, { key, value }) {

@@ -1,6 +1,7 @@
 // Applies the owner's map of who is who to the proposal. A doubtful row is a problem, and a plan
 // with a problem imports nothing.
 import { type ImportMatch, type ServerText, untranslated } from "@parley/protocol";
+import { emailKey } from "@parley/protocol/domains";
 import { foldName } from "@parley/protocol/text";
 import type { Destination } from "./destination.ts";
 import type { PlannedPerson } from "./plan-people.ts";
@@ -114,7 +115,7 @@ function claimNameAndEmail(
   holders: Map<string, string>,
 ): ServerText | undefined {
   if (person.why !== "new") return undefined;
-  for (const wanted of [foldName(person.account), person.email].filter(Boolean)) {
+  for (const wanted of [foldName(person.account), emailKey(person.email)].filter(Boolean)) {
     const holder = holders.get(wanted);
     if (holder !== undefined) return texts.importTwice({ name: wanted, person: holder });
     holders.set(wanted, person.slackName);

@@ -2,6 +2,7 @@
 // history, and so does whoever has their email address. So the owner confirms the proposal, or
 // corrects it with a map (see people-map.ts).
 import type { ImportedStanding, ImportMatch } from "@parley/protocol";
+import { emailKey } from "@parley/protocol/domains";
 import { foldName } from "@parley/protocol/text";
 import { type Fields, fieldsOf, isFields, isTrue } from "../values.ts";
 import type { Destination } from "./destination.ts";
@@ -87,8 +88,8 @@ function readPeople(records: ReadonlyMap<string, Fields>): PlannedPerson[] {
     const profile = fieldsOf(fields.profile);
     const standing = readStanding(id, fields);
     const listedEmail = shortText(profile.email).toLowerCase();
-    const email = standing.bot || takenEmails.has(listedEmail) ? "" : listedEmail;
-    takenEmails.add(email);
+    const email = standing.bot || takenEmails.has(emailKey(listedEmail)) ? "" : listedEmail;
+    takenEmails.add(emailKey(email));
     return {
       id,
       fields,

@@ -3,6 +3,7 @@ import { hiddenCommands } from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import { UsageError } from "@parley/platform/usage-error";
 import { type BotCommand, BotScope, LIMITS } from "@parley/protocol";
+import { decodeText } from "@parley/protocol/text-files";
 import type { AppPlan } from "@parley/slack/manifest";
 import { ask, isInteractive } from "../../framework/prompt.ts";
 import { printable } from "../../text/format.ts";
@@ -26,8 +27,7 @@ const ALLOWED: Readonly<Record<number, string>> = {
 export async function agreedManifest(path: string, isSure: boolean): Promise<AppPlan["change"]> {
   const { readManifest } = await import("@parley/slack/manifest");
   const bytes = await readFileUpTo(path, LIMITS.manifestBytesMax);
-  // Windows PowerShell saves UTF-16.
-  const plan = readManifest(bytes.toString(bytes[0] === 0xff ? "utf16le" : "utf8"));
+  const plan = readManifest(decodeText(bytes));
   printLines(linesOf(plan), process.stderr);
   warnOfHidden(plan.change.commands.commands);
   if (isSure) return plan.change;

@@ -3,9 +3,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { reasonOf } from "@parley/platform/errors";
 import { UsageError } from "@parley/platform/usage-error";
 import { untranslated } from "@parley/protocol";
+import { HEADINGS, wordOf } from "@parley/protocol/headings";
 import type { MapProblem, MapRow, PlannedPerson } from "@parley/slack/import";
 import { isWesternName } from "../identity/csv-import/encoding.ts";
-import { HEADINGS, wordOf } from "../identity/csv-import/headings.ts";
 import { checkEncoding } from "../identity/csv-import/people-file.ts";
 import {
   csvLine,

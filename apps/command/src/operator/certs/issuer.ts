@@ -3,6 +3,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { attempt, reasonOf } from "@parley/platform/errors";
 import { UsageError } from "@parley/platform/usage-error";
+import { decodeKeyFile } from "@parley/protocol/text-files";
 import {
   type CertifiedName,
   certifiedNameOf,
@@ -63,9 +64,9 @@ export class Issuer {
       );
     }
     try {
-      const trusted = parseCertificates(readFileSync(paths.certificate, "utf8"));
+      const trusted = parseCertificates(decodeKeyFile(readFileSync(paths.certificate)));
       if (trusted.length === 0) throw new Error("no certificate found");
-      const key = readFileSync(paths.key, "utf8");
+      const key = decodeKeyFile(readFileSync(paths.key));
       const authority = await readAuthority(ownerOfKey(trusted, key).toString(), key);
       return new Issuer(into, authority, trusted);
     } catch (cause) {

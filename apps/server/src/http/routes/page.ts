@@ -33,6 +33,10 @@ export const page: Route<PageParts> = {
     }
     const problem = origins.hostProblem(request.headers.host);
     if (problem !== undefined) throw new HttpError(421, problem);
-    webApp.answer(request, response, path, origins.connectSources());
+    // Browsers keep a sign-in for one spelling, and the identity provider knows only that one.
+    const origin = origins.redirectFor(request.headers.host);
+    if (origin !== undefined && request.url?.startsWith("/"))
+      response.writeHead(307, { location: origin + request.url }).end();
+    else webApp.answer(request, response, path, origins.connectSources());
   },
 };

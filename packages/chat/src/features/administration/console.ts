@@ -1,6 +1,7 @@
 // The lists that admins work with. None shows anything of a private room.
 
 import { LIMITS, type Person } from "@parley/protocol";
+import { lowerAscii } from "@parley/protocol/domains";
 import type { Feature } from "../../feature.ts";
 import { internalRead, read } from "../../operation.ts";
 import { query, scalar } from "../../sql/database.ts";
@@ -10,6 +11,7 @@ import type { AccountRow, RoomRow } from "../../state/tables.ts";
 import { accountView, roomView } from "../../state/views.ts";
 import {
   FACTORS,
+  findMailbox,
   MAILBOXES,
   MAILS_OF,
   PROVISIONS,
@@ -73,7 +75,8 @@ const listPeople = read("listPeople", {
     const list = ["people", request.text, ...filters];
     const hasWords = wordsMatcher(request.text);
     const rows = context.db.iterate(NAMES, positionOf(list, request.pageToken), ...filters);
-    const isWanted = ([, ...names]: Names) => hasWords(...names);
+    const holderId = findMailbox(context, lowerAscii(request.text.trim()))?.accountId;
+    const isWanted = ([id, ...names]: Names) => id === holderId || hasWords(...names);
     const [page, nextPageToken] = scanPage(list, rows, size, ([, key]) => key, isWanted);
     const accounts = page.flatMap(([id]) => context.account(id) ?? []);
     return { people: accounts.map((account) => personView(context, account)), nextPageToken };

@@ -2,7 +2,7 @@
 // Whoever asks has checked the token's scopes.
 import type { Feature } from "../../feature.ts";
 import { internalRead } from "../../operation.ts";
-import { MAILBOX_AT, profileOf, usableEmail } from "../identity/index.ts";
+import { findMailbox, profileOf, usableEmail } from "../identity/index.ts";
 
 export interface PersonDetails {
   readonly email: string;
@@ -27,8 +27,8 @@ export const detailsOfPeople = internalRead(
 export const personAtEmail = internalRead(
   "personAtEmail",
   (rows, { email }: { accountId: number; email: string }): number => {
-    const id = rows.db.get(MAILBOX_AT, email)?.accountId ?? 0;
-    return id !== 0 && usableEmail(rows, id) === email ? id : 0;
+    const id = findMailbox(rows, email)?.accountId ?? 0;
+    return id !== 0 && usableEmail(rows, id) !== "" ? id : 0;
   },
 );
 

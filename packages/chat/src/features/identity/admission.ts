@@ -27,7 +27,7 @@ import {
   type Provenance,
 } from "./credential-store.ts";
 import { IDENTITIES, PROVIDER, PROVISIONS } from "./identities.ts";
-import { MAILBOX_AT, mailboxOf, saveEmail } from "./mail-store.ts";
+import { findMailbox, mailboxOf, saveEmail } from "./mail-store.ts";
 import { createPerson, noteOrigin, originOf, Source } from "./origins.ts";
 import { orphanedRooms } from "./passwords.ts";
 import { conflictError, hasOwnerSetEmailSinceLinking, resolve } from "./resolver.ts";
@@ -171,7 +171,7 @@ function syncEmail(context: ApplyContext, account: AccountRow, email: string): v
   const { state, db } = context;
   const { id } = account;
   if (email === "" || account.owner || db.get(PROVISIONS.byKey, id)) return;
-  const holder = state.account(db.get(MAILBOX_AT, email)?.accountId ?? id);
+  const holder = state.account(findMailbox(state, email)?.accountId ?? id);
   // The provider has reassigned the address, so it must no longer open its former account.
   if (holder?.linked && holder !== account) pauseEmail(context, holder);
   if (holder !== account) return;

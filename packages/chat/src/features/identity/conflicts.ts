@@ -22,6 +22,7 @@ import { checkEmail, mailboxOf } from "./mail-store.ts";
 import { Source } from "./origins.ts";
 import { findConflictText } from "./resolver.ts";
 import { pauseEmail } from "./revocation.ts";
+import { isSameEmail } from "./spellings.ts";
 
 const CONFLICTS = new Table("conflicts", {
   tag: 162,
@@ -68,7 +69,8 @@ const noteConflict = internalCommand("noteConflict", {
     const account = state.liveAccount(accountId);
     if (account === undefined) return;
     // The mailbox has a new reader, who must get no digests and links of this account.
-    if (account.linked && email === mailboxOf(state, accountId).email) pauseEmail(context, account);
+    if (account.linked && isSameEmail(state, email, mailboxOf(state, accountId).email))
+      pauseEmail(context, account);
     const before = db.get(CONFLICTS.byKey, accountId);
     // A directory tries again and again.
     if (before?.problem === problem && Math.abs(atMs - before.atMs) < DAY_MS) return;

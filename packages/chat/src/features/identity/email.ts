@@ -28,8 +28,8 @@ import {
   checkEmail,
   checkEmailFree,
   confirmedBy,
+  findMailbox,
   hasRecentMail,
-  MAILBOX_AT,
   MAILBOXES,
   mailboxOf,
   queueMail,
@@ -155,7 +155,7 @@ function mayForget(
 const whoForgot = internalRead(
   "whoForgot",
   (context, { name, nowMs }: { name: string; nowMs: number }) => {
-    const mailbox = context.db.get(MAILBOX_AT, unlessRefused(() => validateEmail(name)) ?? "");
+    const mailbox = findMailbox(context, unlessRefused(() => validateEmail(name)) ?? "");
     const account = mailbox ? context.account(mailbox.accountId) : context.accountByName(name);
     return mayForget(context, account, nowMs) ? account.id : NO_SUCH_ACCOUNT;
   },

@@ -45,8 +45,8 @@ export { IDENTITIES, PROVISIONS, SCIM_TOKEN } from "./identities.ts";
 export {
   checkEmail,
   dropUnconfirmed,
+  findMailbox,
   hasRecentMail,
-  MAILBOX_AT,
   MAILBOXES,
   MAILS,
   MAILS_OF,

@@ -2,12 +2,14 @@
 // why. Its words and its secret are made when it is sent.
 
 import { LIMITS, MailKind, ParleyError } from "@parley/protocol";
+import { lowerAscii } from "@parley/protocol/domains";
 import { ensure } from "../../checks.ts";
 import { bool, int, rowId, Table, text } from "../../sql/table.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
 import type { AccountRow } from "../../state/tables.ts";
 import { checkLine, cleanLine, type Line } from "../../text.ts";
 import { isCredentialValid, issue, Kind, Proof, type Provenance } from "./credential-store.ts";
+import { isSameEmail, spellingRange } from "./spellings.ts";
 import { texts } from "./texts.ts";
 
 export const MAILBOXES = new Table("mailboxes", {
@@ -27,6 +29,7 @@ export const MAILBOXES = new Table("mailboxes", {
 });
 type MailboxRow = Readonly<typeof MAILBOXES.blank>;
 export const MAILBOX_AT = MAILBOXES.where("email = ? AND email <> ''");
+const MAILBOXES_BETWEEN = MAILBOXES.where("email > ? AND email < ? ORDER BY email");
 
 /** An account's newest mail of each kind, so nobody can make them pile up. */
 export const MAILS = new Table("mails", {
@@ -59,8 +62,7 @@ export function validateEmail(typed: string): string {
   const line = cleanLine(EMAIL, typed);
   checkLine(EMAIL, line, 0);
   const bare = (/^[^<>]*<([^<>]+)>$/.exec(line)?.[1] ?? line).replace(/^mailto:/i, "");
-  // Only ASCII is folded. Other letters may fold into somebody else's address.
-  const email = bare.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
+  const email = lowerAscii(bare);
   checkEmail(email);
   return email;
 }
@@ -70,8 +72,19 @@ export function checkEmail(email = ""): void {
   ensure(email === "" || ADDRESS.test(email), texts.badEmail);
 }
 
-export function checkEmailFree({ db }: ApplyContext, email: string, accountId: number): void {
-  if ((db.get(MAILBOX_AT, email)?.accountId ?? accountId) === accountId) return;
+/** The same spelling comes first, since 0.4.0 let two accounts have one spelling each. */
+export function findMailbox(rows: Rows, email: string): MailboxRow | undefined {
+  const { db } = rows;
+  return (
+    db.get(MAILBOX_AT, email) ??
+    db
+      .all(MAILBOXES_BETWEEN, ...spellingRange(email))
+      .find((one) => isSameEmail(rows, one.email, email))
+  );
+}
+
+export function checkEmailFree({ state }: ApplyContext, email: string, accountId: number): void {
+  if ((findMailbox(state, email)?.accountId ?? accountId) === accountId) return;
   throw emailTaken();
 }
 

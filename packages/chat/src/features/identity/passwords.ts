@@ -57,6 +57,7 @@ import {
 } from "./mail-store.ts";
 import { pauseEmail, revokeAddedByPassword } from "./revocation.ts";
 import { checkPasswordUnchanged, closeSignIn, refuseOversizedPassword } from "./sign-ins.ts";
+import { isSameEmail } from "./spellings.ts";
 
 /** The accounts that have a password link, by its hash. */
 export const linksOf = onePer((state: ChatState) => {
@@ -268,9 +269,11 @@ function takeEmail(
 ): void {
   const { state } = context;
   const isOnWord = credentialOf(state, account.id, Kind.email).issuerId !== 0;
-  if (isMailed && isOnWord && email === mailboxOf(state, account.id).email)
-    saveEmail(context, account, email, confirmedBy(account));
-  else if (email !== usableEmail(state, account.id)) askToConfirm(context, account, email);
+  const stored = mailboxOf(state, account.id).email;
+  if (isMailed && isOnWord && isSameEmail(state, email, stored))
+    saveEmail(context, account, stored, confirmedBy(account));
+  else if (!isSameEmail(state, email, usableEmail(state, account.id)))
+    askToConfirm(context, account, email);
 }
 
 /** Throws unless the link works. */

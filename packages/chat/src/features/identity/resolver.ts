@@ -20,8 +20,9 @@ import {
   PROVISION_BY_ID,
   PROVISIONS,
 } from "./identities.ts";
-import { MAILBOX_AT, mailboxOf } from "./mail-store.ts";
+import { findMailbox, mailboxOf } from "./mail-store.ts";
 import { BY_FORMER_ID, originOf } from "./origins.ts";
+import { isSameEmail } from "./spellings.ts";
 import { texts } from "./texts.ts";
 
 export type Arrival = { readonly email: string; readonly usernameKey: string } & (
@@ -87,7 +88,7 @@ interface Candidates {
 }
 
 export function resolve(rows: Rows, arrival: Arrival): Resolution {
-  const byEmail = findAccount(rows, rows.db.get(MAILBOX_AT, arrival.email));
+  const byEmail = findAccount(rows, findMailbox(rows, arrival.email));
   const named = rows.accountByKey(arrival.usernameKey);
   const candidates = { byEmail, byUsername: named?.bot ? undefined : named };
   if ("identity" in arrival) return resolveFromProvider(rows, arrival, candidates);
@@ -109,7 +110,7 @@ function resolveFromProvider(
   if (byId?.deactivated) return { kind: "known", account: byId };
 
   // An unverified address never opens an account. It only stops a second one from being made.
-  const byUnverifiedEmail = findAccount(rows, rows.db.get(MAILBOX_AT, unverifiedEmail));
+  const byUnverifiedEmail = findAccount(rows, findMailbox(rows, unverifiedEmail));
   const account = byId ?? byEmail ?? byUnverifiedEmail;
   if (account === undefined) {
     const mayBeTheirs = byUsername && !hasIdentityAtProvider(rows, byUsername, identity);
@@ -195,7 +196,8 @@ function resolveFromImport(
     return { kind: "similar", account: byEmail };
   if (byUsername === undefined) return NEW;
   const storedEmail = mailboxOf(rows, byUsername.id).email;
-  const hasOtherEmail = email !== "" && storedEmail !== "" && storedEmail !== email;
+  const hasOtherEmail =
+    email !== "" && storedEmail !== "" && !isSameEmail(rows, storedEmail, email);
   return hasOtherEmail ? NEW : { kind: "similar", account: byUsername };
 }
 

@@ -8,6 +8,7 @@ import {
   type ProvisionGroupCommand,
   type ProvisionPersonCommand,
 } from "@parley/protocol";
+import { lowerAscii } from "@parley/protocol/domains";
 import { ROOM_WORDS } from "@parley/protocol/text";
 import { hexOf } from "../../bytes.ts";
 import { checkSecretHash, ensure, noAccount } from "../../checks.ts";
@@ -40,7 +41,7 @@ import {
   checkEmail,
   checkEmailFree,
   emailTaken,
-  MAILBOX_AT,
+  findMailbox,
   mailboxOf,
   saveEmail,
 } from "./mail-store.ts";
@@ -48,6 +49,7 @@ import { setActiveBy } from "./manage-accounts.ts";
 import { createPerson, noteOrigin, Source } from "./origins.ts";
 import { conflictError, resolve } from "./resolver.ts";
 import { pauseEmail } from "./revocation.ts";
+import { isSameEmail, spellingRange } from "./spellings.ts";
 import { checkChangeCount, dropGroup, groupOf, newGroup, saveGroup } from "./user-groups.ts";
 import { checkStem, numbered } from "./usernames.ts";
 
@@ -134,7 +136,7 @@ function provision(context: ApplyContext, account: AccountRow, command: Provisio
   if (displayName !== account.displayName) context.publishAccount(account, { displayName });
   // A later colleague with the same address must not inherit the account.
   const { active, email } = command.remove ? { active: false, email: "" } : command;
-  const holder = state.account(db.get(MAILBOX_AT, email ?? "")?.accountId ?? accountId);
+  const holder = state.account(findMailbox(state, email ?? "")?.accountId ?? accountId);
   const isFree = holder?.id === accountId;
   // Only a deactivation gets here with a clash. It still shows that the mailbox has a new reader.
   if (!isFree && holder?.linked) pauseEmail(context, holder);
@@ -170,7 +172,9 @@ function subjectOf(rows: Rows, command: ProvisionPersonCommand): AccountRow | un
   if (found.kind === "conflict")
     throw conflictError(found.why === "sameUsername" ? "USERNAME_TAKEN" : "EMAIL_TAKEN", found);
   if (found.kind !== "known") return found.account;
-  throw mailboxOf(rows, found.account.id).email === email ? emailTaken() : duplicate();
+  throw isSameEmail(rows, mailboxOf(rows, found.account.id).email, email)
+    ? emailTaken()
+    : duplicate();
 }
 
 function duplicate(): ParleyError {
@@ -192,7 +196,7 @@ function checkProvision(
   // Neither a clash of addresses nor a second account must keep somebody in.
   const isNewId = externalId !== db.get(PROVISIONS.byKey, account?.id ?? 0)?.externalId;
   const same = isNewId && !isLeaving ? db.get(IDENTITY_BY_OBJECT, externalId) : undefined;
-  const others = [db.get(PROVISION_BY_LOGIN, login), db.get(PROVISION_BY_ID, externalId), same];
+  const others = [findProvision(context.state, login), db.get(PROVISION_BY_ID, externalId), same];
   if (others.some((other) => other && other.accountId !== account?.id)) throw duplicate();
   if (!isLeaving) checkEmailFree(context, email, account?.id ?? 0);
 }
@@ -255,19 +259,37 @@ export interface Lookup {
 
 const PAGE = PROVISIONS.where("account_id > 0 ORDER BY account_id LIMIT ? OFFSET ?");
 const COUNT = scalar("SELECT count(*) FROM provisions WHERE account_id > 0");
-const BY_FIELD = {
-  id: PROVISIONS.byKey,
-  name: PROVISION_BY_LOGIN,
-  externalId: PROVISION_BY_ID,
-  email: PROVISIONS.where(
-    "account_id = (SELECT account_id FROM mailboxes WHERE email = lower(?) AND email <> '')",
-  ),
-};
+const LOGINS_BETWEEN = PROVISIONS.where(
+  "login > ? COLLATE NOCASE AND login < ? COLLATE NOCASE ORDER BY login COLLATE NOCASE",
+);
+
+/** Most directories use an email address as the login. */
+function findProvision(rows: Rows, login: string): typeof PROVISIONS.blank | undefined {
+  const { db } = rows;
+  return (
+    db.get(PROVISION_BY_LOGIN, login) ??
+    db
+      .all(LOGINS_BETWEEN, ...spellingRange(login))
+      .find((one) => isSameEmail(rows, one.login, login))
+  );
+}
+
+function findByField(
+  rows: Rows,
+  field: Lookup["field"],
+  value: string,
+): (typeof PROVISIONS.blank)[] {
+  if (field === "id") return rows.db.all(PROVISIONS.byKey, value);
+  if (field === "externalId") return rows.db.all(PROVISION_BY_ID, value);
+  const found =
+    field === "name" ? findProvision(rows, value) : findMailbox(rows, lowerAscii(value));
+  return rows.db.all(PROVISIONS.byKey, found?.accountId ?? 0);
+}
 
 export const provisionedPeople = internalRead("provisionedPeople", (rows, lookup: Lookup) => {
   checkDirectory(rows, lookup);
   const { field, value, offset, count } = lookup;
-  const found = field && rows.db.all(BY_FIELD[field], value);
+  const found = field && findByField(rows, field, value);
   const all = found?.slice(offset, offset + count) ?? rows.db.all(PAGE, count, offset);
   const page = all.map(({ accountId }) =>
     standingOf(rows, rows.account(accountId) ?? ACCOUNTS.blank),

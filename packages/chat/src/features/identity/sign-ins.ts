@@ -11,6 +11,7 @@ import {
   messageOf,
   ParleyError,
 } from "@parley/protocol";
+import { emailKey, lowerAscii } from "@parley/protocol/domains";
 import type { AskedNode, Caller, Identity, SignInName, Written } from "../../asked-node.ts";
 import { hexOf } from "../../bytes.ts";
 import { ensure, isId, tooLarge, unauthenticated } from "../../checks.ts";
@@ -28,7 +29,7 @@ import { checkLine, LINES, usernameKeyOf, validateShown } from "../../text.ts";
 import { unreadAtSignIn } from "../messages/index.ts";
 import { issue, Kind, Proof } from "./credential-store.ts";
 import { checkPasswordIsEnough, FACTORS, proofOf } from "./factor-checks.ts";
-import { MAILBOX_AT, usableEmail } from "./mail-store.ts";
+import { findMailbox, usableEmail } from "./mail-store.ts";
 
 const TOKEN_BYTES = 32;
 const TOKEN_TTL_MS_MAX = 10 * 365 * 24 * 60 * 60 * 1000;
@@ -60,8 +61,8 @@ const login = served("login", async (node, request, caller) => {
 
 /** Empty unless an account has that address, and it is in use. */
 const usernameKeyAt = internalRead("usernameKeyAt", (rows, { email }: { email: string }) => {
-  const { accountId = 0 } = rows.db.get(MAILBOX_AT, email) ?? {};
-  return usableEmail(rows, accountId) === email ? (rows.account(accountId)?.usernameKey ?? "") : "";
+  const { accountId = 0 } = findMailbox(rows, email) ?? {};
+  return usableEmail(rows, accountId) !== "" ? (rows.account(accountId)?.usernameKey ?? "") : "";
 });
 
 /** An email address stands for its account. An unknown one fails as an unknown username does. */
@@ -75,10 +76,10 @@ export async function resolveSignInName(
     return { usernameKey, throttleKey: usernameKey };
   }
   node.credentials.checkStranger(caller);
-  const email = typed.trim().replace(/[A-Z]/g, (letter) => letter.toLowerCase());
+  const email = lowerAscii(typed.trim());
   const key = await node.reads.ask(usernameKeyAt, { email }, caller);
   // No username has an @.
-  return { usernameKey: key || "@", throttleKey: email };
+  return { usernameKey: key || "@", throttleKey: emailKey(email) };
 }
 
 const createSession = logged("createSession", LoginResponse, {

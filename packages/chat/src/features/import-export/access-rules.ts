@@ -11,9 +11,9 @@ import type { ApplyContext, Rows } from "../../state/context.ts";
 import type { AccountRow, RoomRow } from "../../state/tables.ts";
 import {
   credentialOf,
+  findMailbox,
   isCredentialValid,
   Kind,
-  MAILBOX_AT,
   mailboxOf,
   NO_LINK,
   originOf,
@@ -142,7 +142,7 @@ export function takesImportedAddress(
   account: AccountRow,
   { key, email, accountId, standing }: ImportPersonCommand,
 ): boolean {
-  const holderId = rows.db.get(MAILBOX_AT, email)?.accountId ?? account.id;
+  const holderId = findMailbox(rows, email)?.accountId ?? account.id;
   if (email === "" || account.bot || holderId !== account.id) return false;
   const isMapped = accountId !== 0;
   const lacksAddress = !isMapped && mailboxOf(rows, account.id).email === "";

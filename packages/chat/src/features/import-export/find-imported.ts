@@ -8,7 +8,7 @@ import { isPublic } from "../../state/access.ts";
 import type { ReadContext } from "../../state/context.ts";
 import { ROOMS, type RoomRow } from "../../state/tables.ts";
 import { cut, foldName, roomKeyOf, validateUsername } from "../../text.ts";
-import { MAILBOX_AT, resolve, usernameFrom } from "../identity/index.ts";
+import { findMailbox, resolve, usernameFrom } from "../identity/index.ts";
 import { importedAs, importedMessage, originOfChat, wasImported } from "../shared/import-store.ts";
 import { USER_GROUP_BY_NAME } from "../shared/user-group-store.ts";
 import { otherHolderOf } from "./access-rules.ts";
@@ -85,7 +85,7 @@ function namesFor(rows: ReadContext, query: ImportQuery): ImportNames {
   let end = "";
   for (let number = 2; isTaken(stem.usernameKey + end); number += 1) end = `${number}`;
   const email = addressIn(query.email);
-  const holderId = (email && rows.db.get(MAILBOX_AT, email)?.accountId) || 0;
+  const holderId = (email && findMailbox(rows, email)?.accountId) || 0;
   const username = (nameFits ? typed : stem.username) + end;
   return { username, nameFits, email, emailHolder: rows.account(holderId)?.username ?? "" };
 }

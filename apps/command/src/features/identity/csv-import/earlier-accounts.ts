@@ -2,8 +2,8 @@
 // not stored, so their accounts can only be found by reading each row as it did.
 import { foldName } from "@parley/chat";
 import type { Account } from "@parley/protocol";
+import { headingsOf, mailWords, wordOf } from "@parley/protocol/headings";
 import { WESTERN } from "./encoding.ts";
-import { headingsOf, mailWords, wordOf } from "./headings.ts";
 import { type Columns, fit, guessColumns, headerOf } from "./layout.ts";
 import type { PeopleFile } from "./people-file.ts";
 import { type Person, personOf } from "./person.ts";

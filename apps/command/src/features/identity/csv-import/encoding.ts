@@ -2,6 +2,7 @@
 // file doesn't say which. We guess only the western one, and check that the result reads so.
 import { isUtf8 } from "node:buffer";
 import { UsageError } from "@parley/platform/usage-error";
+import { detectUtf16 } from "@parley/protocol/text-files";
 
 export interface Decoded {
   /** Its lines end in line feeds. */
@@ -46,10 +47,7 @@ function decoderFor(encoding: string) {
 }
 
 function utf16Of(bytes: Buffer, named: string): string | undefined {
-  const mark = bytes.toString("hex", 0, 2);
-  if (mark === "fffe" || bytes[1] === 0) return "utf-16le";
-  if (mark === "feff" || bytes[0] === 0) return "utf-16be";
-  return named.startsWith("utf-16") ? named : undefined;
+  return detectUtf16(bytes) ?? (named.startsWith("utf-16") ? named : undefined);
 }
 
 function linesOf(text: string): string[] {

@@ -1,6 +1,12 @@
 // Which column of a sheet is which, and which rows are people.
-import { type Field, HEADINGS, type Headings, wordOf } from "./headings.ts";
-import { hasText, MAILBOX, type Row, type Sheet, withoutAccents } from "./spreadsheet.ts";
+import {
+  type Field,
+  HEADINGS,
+  type Headings,
+  withoutAccents,
+  wordOf,
+} from "@parley/protocol/headings";
+import { hasText, MAILBOX, type Row, type Sheet } from "./spreadsheet.ts";
 
 export type Columns = readonly (Field | undefined)[];
 

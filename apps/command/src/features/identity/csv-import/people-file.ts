@@ -3,9 +3,10 @@
 import { foldName } from "@parley/chat";
 import { reasonOf } from "@parley/platform/errors";
 import { UsageError } from "@parley/platform/usage-error";
+import { emailKey } from "@parley/protocol/domains";
+import type { Field } from "@parley/protocol/headings";
 import type { Mark } from "./command.ts";
 import { isGarbled, isWesternName, isWesternText } from "./encoding.ts";
-import type { Field } from "./headings.ts";
 import {
   bestOf,
   type Columns,
@@ -196,7 +197,7 @@ function checkedPersonOf(row: Row, layout: Layout): Person {
 function addPerson(file: PeopleFile, seen: Seen, person: Person, { cells }: Row): void {
   const { line, username, name, email } = person;
   // Without an email, any cell may be what tells namesakes apart.
-  const identity = (email ? [name, email] : cells).join("\n").trimEnd().toLowerCase();
+  const identity = (email ? [name, emailKey(email)] : cells).join("\n").trimEnd().toLowerCase();
   const earlier = seen.get(foldName(username));
   if (earlier === undefined) {
     seen.set(foldName(username), { line, identity });

@@ -13,6 +13,7 @@ import {
   ParleyError,
   RegistrationMode,
 } from "@parley/protocol";
+import { emailKey } from "@parley/protocol/domains";
 import { type Connected, onRefusal } from "../../../connect/connection.ts";
 import { linkOf } from "../../../connect/links.ts";
 import type { CommonFlags } from "../../../connect/options.ts";
@@ -193,7 +194,7 @@ function doubtAbout(
   holder = "",
   stored = "",
 ): string | undefined {
-  if (stored === email.toLowerCase()) return undefined;
+  if (emailKey(stored) === emailKey(email.toLowerCase())) return undefined;
   if (stored !== "")
     return "The account has another address. To replace it, use `parley user set-email`.";
   if (holder === name || file.hasUsernames) return undefined;

@@ -2,16 +2,9 @@
 // extended file again finds the same accounts.
 import { validateDisplayName, validateUsername } from "@parley/chat";
 import { UsageError } from "@parley/platform/usage-error";
-import type { Field } from "./headings.ts";
+import { type Field, withoutAccents } from "@parley/protocol/headings";
 import type { Columns } from "./layout.ts";
-import {
-  CELL_LENGTH_MAX,
-  hasText,
-  hasValue,
-  MAILBOX,
-  type Row,
-  withoutAccents,
-} from "./spreadsheet.ts";
+import { CELL_LENGTH_MAX, hasText, hasValue, MAILBOX, type Row } from "./spreadsheet.ts";
 
 export interface Person {
   readonly line: number;

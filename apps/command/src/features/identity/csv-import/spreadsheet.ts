@@ -109,15 +109,6 @@ export function hasValue(cell: string): boolean {
   return hasText(cell) && !/^(#?N\/A|n\/a|NULL)$/.test(cell);
 }
 
-/** In lower case. Other scripts need their marks. */
-export function withoutAccents(text: string): string {
-  return text
-    .toLowerCase()
-    .normalize("NFKD")
-    .replace(/(?<=[a-z])\p{M}+/gu, "")
-    .normalize("NFC");
-}
-
 /** No cell becomes a formula, even in a spreadsheet that splits at another delimiter. */
 export function csvLine(cells: readonly string[], delimiter: string): string {
   return toCsvLine(cells.map(tidy), delimiter);

@@ -1,5 +1,4 @@
-// What people and their directories call the columns.
-import { withoutAccents } from "./spreadsheet.ts";
+// What people and their directories call the columns of a list of people.
 
 /**
  * A `name` may be the other half of a first or last name, while a `wholeName` never is. The other
@@ -23,6 +22,15 @@ export function headingsOf(words: Partial<Record<Field, string>>): Headings {
   return new Map(
     lists.flatMap(([field, list]) => list.split(/\s+/).map((word) => [word, field] as const)),
   );
+}
+
+/** In lower case. Other scripts need their marks. */
+export function withoutAccents(text: string): string {
+  return text
+    .toLowerCase()
+    .normalize("NFKD")
+    .replace(/(?<=[a-z])\p{M}+/gu, "")
+    .normalize("NFC");
 }
 
 /** In lower case, without accents, spaces, punctuation and what follows in brackets. */

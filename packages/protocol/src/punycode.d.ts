@@ -1,0 +1,4 @@
+declare module "punycode.js" {
+  const punycode: { toASCII(domain: string): string };
+  export = punycode;
+}
