@@ -111,17 +111,20 @@ describe("a company", () => {
     const { stage, arrive, boss, ada } = await company();
     await openConsole(boss, "People");
     await press(boss, "Invite people");
-    await fill(boss, "Email addresses", "Gus Ito <gus@example.org>, hal@\ngus@example.org");
+    const list =
+      "Gus Itoo\tgus@example.org\tSales\nhal@, Roe, Bob <bob@example.org>, gus@example.org";
+    await fill(boss, "Email addresses", list);
+    await press(boss, "Continue");
+    await boss.getByText(/Not used: \W?Sales/).waitFor();
+    await boss.keyboard.press("Tab");
+    await boss.keyboard.type("Gus Ito\n");
+    await boss.getByLabel(/Remove\W+row 3/).click();
     await boss.getByRole("switch").check();
     await pickIn(boss, "Rooms", "#gen");
     await press(boss, "Invite");
-    await boss.getByText("Nobody was invited, because “hal@” isn't an email address.").waitFor();
-    await fill(
-      boss,
-      "Email addresses",
-      "Gus Ito <gus@example.org>, ada@example.com\ngus@example.org",
-    );
+    expect(await boss.locator(":focus").inputValue()).toBe("hal@");
     await hasNoViolations(boss);
+    await boss.locator(":focus").fill("ada@example.com");
     await press(boss, "Invite");
     await boss.locator(".invited li", { hasText: "ada@example.com @ada2" }).waitFor();
     const gus = await arrive();

@@ -90,6 +90,7 @@ test("a team moves in from Slack", async () => {
   await openConsole(page, "People");
   await press(page, "Invite people");
   await page.getByRole("dialog").getByRole("textbox").first().fill("ann.lee@example.org");
+  await press(page, "Continue");
   await page.getByRole("dialog").getByRole("button", { name: "Invite" }).click();
   await expect.poll(() => mail.recipients).toEqual(["ann.lee@example.org"]);
   await page.keyboard.press("Escape");

@@ -1,20 +1,25 @@
-// Invites a pasted list of people.
+// Invites a pasted list of people, once the admin has checked it.
 
 import { newSecret, type ParleyClient, ParleyError, passwordPath } from "@parley/client/browser";
-import { ROOM_WORDS } from "@parley/protocol/text";
-import { formatList } from "../../../text/locale.ts";
+import { emailKey } from "@parley/protocol/domains";
+import { useState } from "react";
 import { problemText } from "../../../text/problem-text.ts";
+import { useChat } from "../../../ui/chat-context.ts";
 import { CopyButton } from "../../../ui/copy-button.tsx";
-import { LinkField, Switch } from "../../../ui/form.tsx";
-import { Alert } from "../../../ui/parts.tsx";
+import { Form, LinkField, type Submit, Switch } from "../../../ui/form.tsx";
+import { useAction } from "../../../ui/hooks.ts";
+import { type Closable, Modal } from "../../../ui/modal.tsx";
+import { Alert, Button, PrimaryButton } from "../../../ui/parts.tsx";
 import { pickedIn } from "../../../ui/picker.tsx";
+import { withProposedUsernames } from "./invitee-checks.ts";
+import { InviteeTable } from "./invitee-table.tsx";
 import { type Invitee, inviteesIn } from "./invitees.ts";
-import type { Asked, useEntrance } from "./parts.tsx";
+import { useEntrance } from "./parts.tsx";
 import { RoomPicker } from "./pickers.tsx";
 import { t } from "./texts.ts";
 
 const INVITEES_MAX = 200;
-const TEXT_LENGTH_MAX = 50_000;
+const TEXT_LENGTH_MAX = 100_000;
 const NAMESAKES_MAX = 20;
 
 type Entrance = ReturnType<typeof useEntrance>;
@@ -32,53 +37,102 @@ interface Outcome {
   readonly problem?: string;
 }
 
-export function inviteForm(client: ParleyClient, entrance: Entrance): Asked {
-  return {
-    title: t("staff.invite"),
-    fields: (
-      <>
-        <label className="fields">
-          {t("invite.list")}
-          <textarea
-            name="list"
-            rows={4}
-            required
-            maxLength={TEXT_LENGTH_MAX}
-            autoCapitalize="none"
-            spellCheck={false}
-            data-first-focus
-          />
-        </label>
-        <small>{t(entrance?.passwordsOff ? "invite.addressesHint" : "invite.listHint")}</small>
-        <Switch label={t("invite.guests")} hint={t("invite.grant")} name="guest" />
-        <RoomPicker label={t("console.rooms")} hint={t("invite.roomsHint")} />
-      </>
-    ),
-    action: t("form.invite"),
-    async submit(value) {
-      const roomIds = pickedIn(value("rooms")).map(Number);
-      const terms = { guest: value("guest") !== "", roomIds, entrance };
-      const outcomes: Outcome[] = [];
-      for (const one of checked(value("list"), entrance)) {
+/** `onDone` runs once accounts may have been made. */
+export function InviteDialog({ onDone, onClose }: Closable & { readonly onDone: () => void }) {
+  const { client } = useChat();
+  const entrance = useEntrance();
+  const { run, isBusy, problem } = useAction();
+  const [text, setText] = useState("");
+  const [invitees, setInvitees] = useState<readonly Invitee[]>([]);
+  const [outcomes, setOutcomes] = useState<readonly Outcome[]>();
+  const needsEmail = entrance?.passwordsOff === true;
+  const inviteAll: Submit = async (value, form) => {
+    const wrong = form.querySelector<HTMLElement>("[aria-invalid=true]");
+    if (wrong) return wrong.focus();
+    const roomIds = pickedIn(value("rooms")).map(Number);
+    const terms = { guest: value("guest") !== "", roomIds, entrance };
+    const failed = (cause: unknown) => ({ problem: problemText(cause) });
+    await run(async () => {
+      const all: Outcome[] = [];
+      for (const one of invitees) {
         const who = one.email || one.username;
-        const failed = (cause: unknown) => ({ problem: problemText(cause) });
-        outcomes.push({ who, ...(await invite(client, one, terms).catch(failed)) });
+        all.push({ who, ...(await invite(client, one, terms).catch(failed)) });
       }
-      return <Outcomes all={outcomes} />;
-    },
+      setOutcomes(all);
+    });
+    onDone();
   };
+  return (
+    <Modal title={t("staff.invite")} className="wide" onClose={onClose}>
+      {outcomes ? (
+        <Outcomes all={outcomes} />
+      ) : invitees.length === 0 ? (
+        <ListForm
+          text={text}
+          needsEmail={needsEmail}
+          onChange={setText}
+          onRead={setInvitees}
+          onClose={onClose}
+        />
+      ) : (
+        <Form className="fields" onSubmit={inviteAll}>
+          <InviteeTable invitees={invitees} needsEmail={needsEmail} onChange={setInvitees} />
+          <Switch label={t("invite.guests")} hint={t("invite.grant")} name="guest" />
+          <RoomPicker label={t("console.rooms")} hint={t("invite.roomsHint")} />
+          <Alert text={problem} />
+          <footer className="row-buttons">
+            <Button
+              label={t("room.backToView")}
+              disabled={isBusy}
+              onClick={() => setInvitees([])}
+            />
+            <PrimaryButton type="submit" label={t("form.invite")} disabled={isBusy} />
+          </footer>
+        </Form>
+      )}
+    </Modal>
+  );
 }
 
-/** Throws before anybody is invited, so that the list can be corrected and sent again. */
-function checked(text: string, entrance: Entrance): readonly Invitee[] {
-  const { invitees, bad } = inviteesIn(text);
-  const unusable = invitees.filter(({ email }) => entrance?.passwordsOff && email === "");
-  const wrong = [...bad, ...unusable.map(({ username }) => username)];
-  const list = formatList(wrong.slice(0, 10).map((one) => `“${one.slice(0, 80)}”`));
-  const refuse = (message: string) => Object.assign(new Error(message), { reason: "BAD_LIST" });
-  if (wrong.length > 0) throw refuse(t("invite.badList", { count: wrong.length, list }));
-  if (invitees.length > INVITEES_MAX) throw refuse(t("invite.tooMany", { most: INVITEES_MAX }));
-  return invitees;
+interface ListFormProps extends Closable {
+  readonly text: string;
+  readonly needsEmail: boolean;
+  readonly onChange: (text: string) => void;
+  readonly onRead: (invitees: Invitee[]) => void;
+}
+
+function ListForm({ text, needsEmail, onChange, onRead, onClose }: ListFormProps) {
+  const [problem, setProblem] = useState("");
+  const read = () => {
+    // A `maxLength` would cut a paste off without a word.
+    const found = text.length > TEXT_LENGTH_MAX ? undefined : inviteesIn(text);
+    if (!found || found.length > INVITEES_MAX)
+      setProblem(t("invite.tooMany", { most: INVITEES_MAX }));
+    else if (found.length === 0) setProblem(t("invite.needsEmail"));
+    else onRead(withProposedUsernames(found));
+  };
+  return (
+    <Form className="fields" onSubmit={read}>
+      <label className="fields">
+        {t("invite.list")}
+        <textarea
+          rows={6}
+          required
+          autoCapitalize="none"
+          spellCheck={false}
+          data-first-focus
+          value={text}
+          onChange={({ target }) => onChange(target.value)}
+        />
+      </label>
+      <small>{t(needsEmail ? "invite.addressesHint" : "invite.listHint")}</small>
+      <Alert text={problem} />
+      <footer className="row-buttons">
+        <Button label={t("app.cancel")} onClick={onClose} />
+        <PrimaryButton type="submit" label={t("invite.continue")} />
+      </footer>
+    </Form>
+  );
 }
 
 async function invite(
@@ -89,7 +143,7 @@ async function invite(
   const { email } = invitee;
   const { mail, passwordsOff, provider = "" } = terms.entrance ?? {};
   const { people = [] } = email ? await client.call("listPeople", { text: email }) : {};
-  const holder = people.find((one) => one.email === email)?.account;
+  const holder = people.find((one) => emailKey(one.email) === emailKey(email))?.account;
   if (holder) return { said: t("invite.isHere", { name: holder.username }) };
   const secret = newSecret();
   const name = await create(client, invitee, { secret, guest: terms.guest });
@@ -113,16 +167,11 @@ async function create(
   invitee: Invitee,
   more: { secret: string; guest: boolean },
 ): Promise<string> {
-  // An account named all would take the place of @all.
-  const isReserved = invitee.email !== "" && ROOM_WORDS.includes(invitee.username);
-  for (
-    let number = isReserved ? 2 : 1;
-    number <= (invitee.email ? NAMESAKES_MAX : 1);
-    number += 1
-  ) {
+  const { email, displayName, isUsernameGiven } = invitee;
+  for (let number = 1; number <= (isUsernameGiven ? 1 : NAMESAKES_MAX); number += 1) {
     const username = invitee.username + (number > 1 ? number : "");
     const answer = await client
-      .call("createAccount", { ...invitee, ...more, username })
+      .call("createAccount", { ...more, email, displayName, username })
       .catch((cause: unknown) => {
         if (ParleyError.from(cause).reason !== "USERNAME_TAKEN") throw cause;
       });

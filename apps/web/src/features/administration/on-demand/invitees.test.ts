@@ -1,35 +1,81 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { findProblems, withProposedUsernames } from "./invitee-checks.ts";
 import { inviteesIn } from "./invitees.ts";
 
-const read = (text: string) => inviteesIn(text).invitees.map((one) => Object.values(one).join("|"));
+const read = (text: string) => withProposedUsernames(inviteesIn(text));
+const rows = (text: string) =>
+  read(text).map((one) => [one.displayName, one.email, one.username, ...one.unused].join("|"));
 
-test("addresses are read as mail programs and spreadsheets copy them, each once", () => {
-  const pasted = `Ann Lee <Ann.Lee@example.org>; "Roe, Bob" <bob+chat@example.org>,\r
-    cy@example.org dee@example.org\nEve Poe\teve@example.org\nmailto:ann.lee@example.org,`;
-  expect(read(pasted)).toEqual([
-    "ann.lee@example.org|ann.lee|Ann Lee",
-    "bob+chat@example.org|bob|Roe, Bob",
-    "cy@example.org|cy|",
-    "dee@example.org|dee|",
-    "eve@example.org|eve|Eve Poe",
-  ]);
-  expect(inviteesIn(pasted).bad).toEqual([]);
+test.each([
+  "Ida Berg <Ida@X.org>",
+  "'Ida Berg' <ida@x.org>;",
+  "“Ida\u00a0Berg” ＜ida＠x.org＞",
+  "To: Ida Berg [mailto:ida@x.org]",
+  "- Ida Berg (ida@x.org)",
+  "ida@x.org (Ida Berg)",
+  '"Ida\nBerg"\tida@x.org',
+  "Ida Berg: ida@x.org.",
+  "Ida Berg \u202aida@x.org\u202c",
+  "=?utf-8?q?Ida_Berg?= <ida@x.org>",
+  "Ida Berg <IDA@x.org>\nida@x.org",
+  "Ida\tBerg\tida@x.org",
+  '"ida@x.org","Ida Berg"',
+  "Name;Vorname;E-Mail\r\nBerg;Ida;ida@x.org\r\n;;",
+  "| Name | Email |\n|---|---|\n| Ida Berg | ida@x.org |",
+])("%j is one person", (text) => {
+  expect(rows(text)).toEqual(["Ida Berg|ida@x.org|ida"]);
 });
 
-test("usernames are taken alone, and what is neither is named", () => {
-  expect(read("@ann, bob\nAnn")).toEqual(["|ann|", "|bob|"]);
-  expect(inviteesIn("Lee, Ann <ann@example.org>, bob@, cy@example, Dee Roe").bad).toEqual([
-    "bob@",
-    "cy@example",
-    "Dee Roe",
-    "Lee",
+test.each([
+  ["'a@x.org'; 'o'b@x.org'", ["|a@x.org|a", "|o'b@x.org|o.b"]],
+  ["'a@x.org' <a@x.org>", ["|a@x.org|a"]],
+  [
+    "a@x.org b+c@x.org，a@y.org\tall@x.org",
+    ["|a@x.org|a", "|b+c@x.org|b", "|a@y.org|a2", "|all@x.org|all2"],
+  ],
+  ['Berg, Ida <i@x.org>; "Roe; Bo" <b@x.org>', ["Berg, Ida|i@x.org|i", "Roe; Bo|b@x.org|b"]],
+  ["Berg, Ida <i@x.org>, Roe, Bo <b@x.org>", ["Berg, Ida|i@x.org|i", "Roe, Bo|b@x.org|b"]],
+  ["Ida <i@x.org>, <b@x.org> <c@x.org>", ["Ida|i@x.org|i", "|b@x.org|b", "|c@x.org|c"]],
+  ["7\tIda Berg\ti@x.org\tLegal\t+46 8 12", ["Ida Berg|i@x.org|i|7|Legal|+46 8 12"]],
+  [
+    "Team\tBoss\tName\tEmail\tLogin\nLegal\tb@x.org\tIda\ti@x.org\tib",
+    ["Ida|i@x.org|ib|Legal|b@x.org"],
+  ],
+  ["a@bücher.example, a@xn--bcher-kva.example", ["|a@bücher.example|a"]],
+  ["@ann, bob\nann", ["||ann", "||bob"]],
+])("%j gives its rows", (text, expected) => {
+  expect(rows(text)).toEqual(expected);
+});
+
+test("what is no address gets a row with a problem", () => {
+  const wrong = { email: "invite.needsEmail" };
+  expect(findProblems(read("a@x.org, b@, c@x, Dee Roe"), false)).toEqual([{}, wrong, wrong, wrong]);
+  expect(findProblems(read("ann"), false)).toEqual([{}]);
+  expect(findProblems(read("ann"), true)).toEqual([wrong]);
+});
+
+test("corrections are checked too", () => {
+  const changes = [
+    {},
+    { email: "A@x.org", username: "A" },
+    { username: "c d", displayName: "c".repeat(999) },
+  ];
+  const changed = read("a@x.org b@x.org c@x.org").map((one, at) => ({ ...one, ...changes[at] }));
+  expect(findProblems(changed, false)).toEqual([
+    {},
+    { email: "invite.twice", username: "invite.twice" },
+    { username: "invite.needsUsername", displayName: "invite.tooLong" },
   ]);
 });
 
-test("any text gives people with a username each", () => {
-  const parts = fc.oneof(fc.constantFrom(...'@.,;<>" \n+', "a@b.c", "mailto:"), fc.string());
-  const isNamed = (all: string[]) =>
-    inviteesIn(all.join("")).invitees.every((one) => one.username !== "");
-  fc.assert(fc.property(fc.array(parts), isNamed), { seed: 1, numRuns: 1_000 });
+test("no address is lost, whatever surrounds it", () => {
+  const noise = fc.array(fc.constantFrom(..."@.,;:<>()[]|'\" \n\t", "Ida", "Email"), {
+    maxLength: 4,
+  });
+  const property = fc.property(fc.array(noise), (gaps) => {
+    const shown = rows(gaps.map((gap, at) => `${gap.join("")} p${at}@x.org `).join("")).join();
+    for (const at of gaps.keys()) expect(shown).toContain(`p${at}@x.org`);
+  });
+  fc.assert(property, { numRuns: 1_000 });
 });

@@ -15,9 +15,10 @@ import { useChat } from "../../../ui/chat-context.ts";
 import { Choice } from "../../../ui/form.tsx";
 import { personName, plainName, presenceText } from "../../../ui/format.ts";
 import type { Run } from "../../../ui/hooks.ts";
+import { useOpenDialog } from "../../../ui/open-dialog.ts";
 import { Alert, Button, PrimaryButton } from "../../../ui/parts.tsx";
 import { pickedIn } from "../../../ui/picker.tsx";
-import { inviteForm } from "./invite.tsx";
+import { InviteDialog } from "./invite.tsx";
 import {
   type Asked,
   linkToScreen,
@@ -49,8 +50,8 @@ const filterNames = () =>
 export function People({ run }: ScreenProps) {
   const { client } = useChat();
   const [filter, setFilter] = useState<keyof typeof FILTERS>("all");
-  const entrance = useEntrance();
-  const hasMail = entrance?.mail === true;
+  const open = useOpenDialog();
+  const hasMail = useEntrance()?.mail === true;
   const list = useRows(async (asked) => {
     const { people, nextPageToken } = await client.call("listPeople", {
       ...asked,
@@ -76,7 +77,9 @@ export function People({ run }: ScreenProps) {
       <ScreenHeader title={t("console.people")}>
         <PrimaryButton
           label={t("staff.invite")}
-          onClick={() => ask(inviteForm(client, entrance))}
+          onClick={() =>
+            open(({ onClose }) => <InviteDialog onDone={list.reload} onClose={onClose} />)
+          }
         />
       </ScreenHeader>
       <SearchTable

@@ -314,8 +314,15 @@ export const { english, t } = catalogue({
   "invite.guests": "Invite as guests",
   "invite.grant": "Guests see only their own rooms. Members can read all public rooms.",
   "invite.roomsHint": "Members also join the default rooms. Guests join only these.",
-  "invite.badList":
-    "{count, plural, one {Nobody was invited, because {list} isn't an email address.} other {Nobody was invited, because # entries aren't email addresses: {list}.}}",
+  "invite.continue": "Continue",
+  "invite.check":
+    "Check each person before you invite them. A suggested username gets a number if it's taken.",
+  "invite.cell": "{column}, row {row}",
+  "invite.unused": "Not used: {list}",
+  "invite.needsEmail": "Enter an email address, such as ann@example.org.",
+  "invite.needsUsername": "Use letters, numbers, dots, underscores and hyphens.",
+  "invite.twice": "This is already in the list.",
+  "invite.tooLong": "This is too long.",
   "invite.tooMany": "You can invite up to {most} people at a time.",
   "invite.isHere": "already has the account @{name}",
   "invite.mailed": "gets an email for the account @{name}",
