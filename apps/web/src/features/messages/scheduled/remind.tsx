@@ -1,5 +1,5 @@
 // Setting a reminder: from a message's menu, from the view, or with /remind.
-import { LIMITS, type Message, reminderOf } from "@parley/client/browser";
+import { LIMITS, type Message } from "@parley/client/browser";
 import { useState } from "react";
 import type { Chat } from "../../../chat/chat.ts";
 import type { CommandContext, MessageMenuProps } from "../../../core/feature.ts";
@@ -74,6 +74,8 @@ export function NewReminder({ text: given, readings = [], onClose }: NewReminder
 
 /** Without both a certain time and a text, the dialog asks. */
 export async function remindCommand({ chat, open }: CommandContext, typed: string) {
+  // The parser for words is large, and only this command needs it.
+  const { reminderOf } = await import("@parley/client/when");
   const { when, rest } = reminderOf(typed, serverNowMs(chat));
   const own = await timeInOwnWords(typed, serverNowMs(chat));
   if (own && (when.kind !== "at" || own.rest.length < rest.length))

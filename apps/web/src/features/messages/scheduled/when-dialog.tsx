@@ -1,5 +1,5 @@
 // Asks for a time: one of a few usual ones, or any date and time.
-import { localStamp, type When, whenOf } from "@parley/client/browser";
+import { fixedWhenOf, localStamp, type When } from "@parley/client/browser";
 import { type PropsWithChildren, useState } from "react";
 import { serverNowMs, useChat } from "../../../ui/chat-context.ts";
 import { Field, Form } from "../../../ui/form.tsx";
@@ -49,11 +49,11 @@ export function WhenDialog(props: WhenDialogProps) {
   const { run, isBusy, problem } = useAction();
   const pick = (text: string) => {
     // The dialog may have been open for a while.
-    const when = whenOf(text, serverNowMs(chat));
+    const when = fixedWhenOf(text, serverNowMs(chat));
     setFlaw(when.kind === "at" ? "" : flawTexts()[when.kind]);
     if (when.kind === "at" && !isBusy) void run(() => onPick(when.atMs).then(onClose));
   };
-  const custom = whenOf(typed, nowMs);
+  const custom = fixedWhenOf(typed, nowMs);
   const understood = readings.map((ms) => [new Date(ms).toISOString(), fullMoment(ms)] as const);
   return (
     <Modal title={title} className="when" onClose={onClose}>
@@ -61,7 +61,7 @@ export function WhenDialog(props: WhenDialogProps) {
       {readings.length > 1 && <p>{t("later.which")}</p>}
       <div>
         {(readings.length > 0 ? understood : usualAt(nowMs)).map(([text, label], at) => {
-          const when = whenOf(text, nowMs);
+          const when = fixedWhenOf(text, nowMs);
           const focus = at === 0 && !children ? { "data-first-focus": true } : {};
           return (
             <button key={text} type="button" className="pick" onClick={() => pick(text)} {...focus}>
