@@ -85,69 +85,84 @@ describe("the composer", () => {
     await press("Control+z", "**tea**");
     await press("Control+z", "tea");
     await page.keyboard.press("Control+a");
-    await press("Control+k", "[tea](url)");
-    await press("Control+z", "tea");
+    await page.keyboard.press("Control+k");
+    await page.getByLabel("Address").pressSequentially("javascript:alert(1)\n");
+    await page.getByText("Enter a web or email address.").waitFor();
+    await isReadable(page, "the link's dialog");
+    await page.getByLabel("Address").fill("example.org");
+    await press("Enter", "[tea](https://example.org)");
+    await button("Link").click();
+    await button("Remove link").click();
+    await holds("tea");
     await button("Numbered list").click();
     await holds("1. tea");
     await page.keyboard.press("End");
     await press("s", "1. teas");
-    await press("Shift+Enter", "1. teas\n2. ");
-    await press("Control+z", "1. teas");
-    await press("Shift+Enter", "1. teas\n2. ");
-    await press("Shift+Enter", "1. teas\n\n");
-    for (const key of ["Tab", "ArrowRight"]) await page.keyboard.press(key);
-    await press("Enter", "1. teas\n\n__");
+    expect(await button("Numbered list").getAttribute("aria-pressed")).toBe("true");
+    await page.keyboard.press("Shift+Enter");
+    await press("x", "1. teas\n2. x");
+    await press("Tab", "1. teas\n   1. x");
+    // An item that can go no deeper lets Tab leave the field.
+    for (const key of ["Tab", "ArrowRight", "Enter"]) await page.keyboard.press(key);
+    await press("y", "1. teas\n   1. x__y__");
+    await field.fill("- [ ] milk");
+    const { x = 0, y = 0 } = (await field.locator("li").boundingBox()) ?? {};
+    await page.mouse.click(x - 14, y + 10);
+    await holds("- [x] milk");
     await page.keyboard.press("Control+k");
     await page.getByRole("dialog").getByRole("combobox").waitFor();
   });
 
   test("shows formats and chips while one types, edits without a change, and can be a plain box", async () => {
-    const { client, roomId, page, field, holds, history } = await writer("solveig");
+    const { client, roomId, page, field, holds, press, history } = await writer("solveig");
     await client.call("updateProfile", { displayName: "Solveig Berg" });
     const typed =
       "**big** _news_ for @solveig in #solveig-desk, 2*3*4 `@solveig` [a](https://x.org) ";
     await field.pressSequentially(typed);
     await holds(typed);
-    const look = (selector: string, property: string) =>
-      field
-        .locator(selector)
-        .first()
-        .evaluate((it, name) => getComputedStyle(it).getPropertyValue(name), property);
-    expect(await look(".as-strong", "font-weight")).toBe("700");
-    expect(await look("[class*=marks]", "font-size")).toBe("0px");
-    await expect
-      .poll(() => field.locator("[class*=chip]").allTextContents())
-      .toEqual(["@solveig", "#solveig-desk"]);
-    expect(await field.locator(".named-chip").getAttribute("data-name")).toBe("@Solveig Berg");
+    expect(await field.textContent()).toBe(
+      "big news for @Solveig Berg in #solveig-desk, 2*3*4 @solveig a ",
+    );
+    expect(await field.locator(".name-chip").count()).toBe(2);
     await isReadable(page, "the editor");
-    await page.keyboard.press("Control+Home");
-    await expect.poll(() => look("[class*=marks]", "font-size")).not.toBe("0px");
+    await page.keyboard.press("Control+a");
+    await press("Control+x", "");
+    await press("Control+v", typed);
+    await field.fill("hi @solveig ");
+    await press("Backspace", "hi @solveig");
+    await press("Backspace", "hi ");
+    await field.fill("Acme وافقت على العرض");
+    expect(await field.locator("div").getAttribute("dir")).toBe("rtl");
     await field.fill("");
     for (const words of ["say ", "hello ", "world "]) {
       await page.keyboard.type(words);
       await page.keyboard.press("Control+b");
     }
-    await page.keyboard.press("Backspace");
     await holds("say **hello** world ");
     for (const key of ["ArrowLeft", "Shift+ArrowLeft", "Control+i"]) await page.keyboard.press(key);
-    await holds("say **hello** _world_ ");
-    await field.fill("");
+    const exact = "say **hello** worl__d__ ";
+    await holds(exact);
+    await press("Enter", "");
+    await delivered(page, "say hello world");
 
-    const odd = "* not\u00a0a list\n\n\n  \\*x\\*\t<b>&amp;</b>  **un**even";
-    await client.send(roomId, odd);
-    await page.locator(".message").waitFor();
+    const odd = "* a\u00a0list\n\n\n\\*x\\*\t<b>&amp;</b>  **un**even";
+    const { seq } = (await client.send(roomId, odd)).message;
+    await page.locator(".message", { hasText: "even" }).waitFor();
     await field.press("ArrowUp");
-    await editor(page).pressSequentially("!\n");
-    await expect.poll(history).toMatchObject([{ body: `${odd}!` }]);
+    for (const key of ["!", "Backspace", "Enter"]) await editor(page).press(key);
+    await editor(page).waitFor({ state: "detached" });
+    expect(await history()).toMatchObject([{ body: exact, exact: true }, { body: odd }]);
+    await client.call("delete", { roomId, seqs: [seq] });
 
-    await field.fill("**kept**");
-    const cursor = await field.evaluate((it: HTMLTextAreaElement) => {
+    await field.fill("**kep**");
+    await field.evaluate((it) => {
       it.blur();
       getSelection()?.removeAllRanges();
       it.focus();
-      return it.selectionStart;
+      // The cursor is back before the next key can come.
+      document.execCommand("insertText", false, "t");
     });
-    expect(cursor, "the cursor is back before the next key can come").toBe(8);
+    await holds("**kept**");
     await openAccount(page);
     await page.getByLabel("Show formatting while I type").uncheck();
     await page.keyboard.press("Escape");
@@ -157,6 +172,13 @@ describe("the composer", () => {
     await page.keyboard.press("Control+z");
     await page.reload();
     await expect.poll(() => page.locator(".composer textarea").inputValue()).toBe("**kept**");
+    await field.fill("");
+    await actOn(page.locator(".message", { hasText: "hello" }), "Edit");
+    await page.getByText("marks also count within words").waitFor();
+    await editor(page).pressSequentially("!\n");
+    await expect
+      .poll(async () => (await history())[0])
+      .toMatchObject({ body: `${exact}!`, exact: true });
   });
 
   test("completes people, rooms and emoji, and leaves input methods alone", async () => {
@@ -188,26 +210,42 @@ describe("the composer", () => {
     await inputMethodKeys(page.getByLabel("Search emoji"));
     await press("Enter", "see #gesa-desk 🔥 a🦔");
     await press("Control+z", "see #gesa-desk 🔥 a");
+    await field.fill("- @hml ");
+    await page.keyboard.press("Control+b");
+    const session = await page.context().newCDPSession(page);
+    for (const text of ["k", "か", "かな"]) {
+      const cursor = { selectionStart: text.length, selectionEnd: text.length };
+      await session.send("Input.imeSetComposition", { text, ...cursor });
+    }
+    await session.send("Input.insertText", { text: "仮名" });
+    await holds("- @hml **仮名**");
     expect(await sent()).toHaveLength(1);
   });
 
   test("pastes cells as a table, a picture as a picture and 10 MB as files", async () => {
     const { page, field, button, press, history } = await writer("ilka");
     const cells = "City\tQ1\nMünchen\t90\n";
-    const table = "| City | Q1 |\n| --- | --- |\n| München | 90 |\n\n";
+    const table = "| City | Q1 |\n| --- | --- |\n| München | 90 |";
     await copy(page, { "text/plain": cells, "text/html": "<table></table>", "image/png": "red" });
     await field.pressSequentially("Sales");
     await press("Control+v", `Sales\n\n${table}`);
     await press("Control+z", "Sales");
-    await press("Control+Shift+v", `Sales${cells}`);
+    await press("Control+Shift+v", `Sales\n\n${cells.trim()}`);
     expect(await page.locator(".uploads").count()).toBe(0);
     await field.fill("");
     await copy(page, { "text/plain": "&lt;\t<b>\n" }, 500);
     const row = "| &lt; | <b> |\n";
-    await press("Control+v", `${row}| --- | --- |\n${row.repeat(499)}\n`);
+    await press("Control+v", `${row}| --- | --- |\n${row.repeat(499).trim()}`);
     await press("Control+z", "");
     await copy(page, { "text/plain": cells });
     await press("Control+v", table);
+    await field.locator("td").first().click();
+    await button("Table").click();
+    await page.getByRole("menuitem", { name: "Add row" }).click();
+    await expect.poll(() => field.locator("tr").count()).toBe(3);
+    await page.keyboard.press("Tab");
+    await press("7", `${table.replace("90", "7")}\n|  |  |`);
+    await hasNoViolations(page);
     await press("Enter", "");
     await page.getByRole("cell", { name: "München" }).waitFor();
     await copy(page, { "text/plain": "\tgo()\n\tstop() :tada:" });
@@ -299,23 +337,25 @@ describe("the composer", () => {
     const html = `<h2>Offer</h2><p>Now <s>40</s> <b>35 EUR</b>, see <a href="https://example.org/a">terms</a>.</p>
       <ol><li>Sign<ul><li><i>twice</i></li></ul></li><li>Pay</li></ol>
       <img src="/tracker.png" onerror="alert(1)"><script>alert(2)</script>`;
-    await copy(page, { "text/plain": "Offer Now 40 35 EUR", "text/html": html });
+    const plain = "Offer\nNow 40 35 EUR, see terms.\nSign\ntwice\nPay";
+    await copy(page, { "text/plain": plain, "text/html": html });
     await field.focus();
     await press(
       "Control+v",
-      "## Offer\n\nNow ~~40~~ **35 EUR**, see [terms](https://example.org/a).\n\n1. Sign\n   - _twice_\n2. Pay",
+      "**Offer**\n\nNow ~~40~~ **35 EUR**, see [terms](https://example.org/a).\n1. Sign\n   - _twice_\n2. Pay",
     );
+    await page.getByText("Left out of what you pasted: pictures.").waitFor();
     await press("Control+z", "");
-    await press("Control+Shift+v", "Offer Now 40 35 EUR");
+    await press("Control+Shift+v", plain);
+    await field.fill("Offer");
     await copy(page, { "text/plain": "https://example.org/b" });
     await page.keyboard.press("Control+a");
-    await press("Control+v", "[Offer Now 40 35 EUR](https://example.org/b)");
+    await press("Control+v", "[Offer](https://example.org/b)");
     await field.fill("");
-    const merged = `<table><tr><th>A<th>B<th>C<tr><td rowspan=2>10<sup>6</sup><td colspan=2>这是<b>重要</b>的
-      <tr><td><code>a\`b</code><td>4</table>`;
-    await copy(page, { "text/plain": "cells", "text/html": merged });
-    const rows = ["A | B | C", "--- | --- | ---", "10^6 | 这是**重要**的 | ", " | `` a`b `` | 4"];
-    await press("Control+v", rows.map((row) => `| ${row} |`).join("\n"));
+    await copy(page, { "text/plain": "4035 EUR", "text/html": "<s>40</s>35 EUR" });
+    await press("Control+v", "~~40~~35 EUR");
+    await press("Enter", "");
+    await page.locator(".message del", { hasText: "40" }).waitFor();
     await field.fill("");
     await copy(page, { "text/plain": "plain", "text/html": "<b>x</b> ".repeat(600_000) });
     await press("Control+v", "plain");

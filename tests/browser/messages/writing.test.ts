@@ -4,7 +4,6 @@ import { existsSync } from "node:fs";
 import { ClientFrame, messageOf, ParleyError, type Request, ServerFrame } from "@parley/protocol";
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import type { Field } from "../../../apps/web/src/core/composer/field.ts";
 import { until } from "../../harness/until.ts";
 import { COLOUR_RULES, hasNoViolations, PHONE, VIEWPORT } from "../chromium.ts";
 import { stageForFile } from "../stage.ts";
@@ -46,9 +45,7 @@ describe("writing", () => {
     await expect.poll(() => textIn(composer(page))).toBe("yes 👍");
     // Into the middle of what is written, and the focus comes back.
     await composer(page).fill("a  b");
-    await composer(page).evaluate((field) => {
-      (field as HTMLTextAreaElement).setSelectionRange(2, 2);
-    });
+    for (const key of ["ArrowLeft", "ArrowLeft"]) await page.keyboard.press(key);
     await page.getByRole("button", { name: "Emoji", exact: true }).click();
     await page.getByRole("gridcell").first().waitFor();
     await hasNoViolations(page);
@@ -91,11 +88,12 @@ describe("writing", () => {
     const irma = await stage.member("irma", { room: "telegraph" });
     const { page } = irma;
     // Faster than any hand: nothing is stored before the last of it is typed.
-    await composer(page).evaluate((field: Field) => {
-      const type = (text: string) =>
-        field.replaceRange?.(field.value.length, field.value.length, text);
+    await composer(page).evaluate((field) => {
+      const typing = { inputType: "insertText", bubbles: true, cancelable: true };
+      const type = (data: string) =>
+        field.dispatchEvent(new InputEvent("beforeinput", { ...typing, data }));
       const init = { key: "Enter", code: "Enter", bubbles: true, cancelable: true };
-      for (const word of ["one", "two", "three", "four"]) {
+      for (const word of ["- one", "two", "three", "four"]) {
         type(word);
         field.dispatchEvent(new KeyboardEvent("keydown", init));
         if (word === "two") field.dispatchEvent(new KeyboardEvent("keydown", init));

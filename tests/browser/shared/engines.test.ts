@@ -9,7 +9,7 @@ import { quietCluster } from "../quiet-cluster.ts";
 import { GREETING, haveGeneral, haveOwner, sdkPerson } from "../sdk-person.ts";
 import type { Engine } from "./engines/engine.ts";
 import { firefox } from "./engines/firefox.ts";
-import { CTRL, ENTER, SHIFT, Tab, UP } from "./engines/tab.ts";
+import { BACKSPACE, CTRL, ENTER, SHIFT, TAB, Tab, UP } from "./engines/tab.ts";
 import { webkit } from "./engines/webkit.ts";
 
 const FIELD = ".composer [data-field]";
@@ -30,6 +30,7 @@ test.for([firefox, webkit])(
     // WebKit's test browser has no undo, not even in a bare field.
     if (engine === firefox) await undo(tab);
     await writeAndEdit(tab);
+    await writeWithoutMarks(tab);
     await attach(tab, join(home, "diagram.png"));
     await keepDraft(tab);
     await catchUp(tab, cluster, origin);
@@ -60,13 +61,37 @@ async function writeAndEdit(tab: Tab): Promise<void> {
   await tab.type("first line");
   await tab.type(ENTER, SHIFT);
   await tab.type("**second** line");
-  await tab.see(`${FIELD} .as-strong`, "second");
+  await tab.see(`${FIELD} strong`, "second");
   await tab.type(ENTER);
   await tab.see(`${SENT} strong`, "second");
   await tab.type(UP);
   await tab.see(".message [data-field]");
   await tab.type(`, mended${ENTER}`);
   await tab.see(SENT, "line, mended");
+}
+
+async function writeWithoutMarks(tab: Tab): Promise<void> {
+  await tab.click(FIELD);
+  await tab.type("Pay to");
+  await tab.type("b", CTRL);
+  await tab.type("dayy");
+  await tab.type("b", CTRL);
+  await tab.type(BACKSPACE);
+  await tab.type(ENTER, SHIFT);
+  await tab.type("1. ask @maya ");
+  await tab.see(`${FIELD} .name-chip`, "maya");
+  await tab.type(`${BACKSPACE}${BACKSPACE}Tom`);
+  await tab.type(ENTER, SHIFT);
+  await tab.type(`${TAB}*see*${BACKSPACE} `);
+  await tab.click(".composer button", "Link");
+  await tab.see(".link-form :focus");
+  await tab.type(`the plan${TAB}example.org${ENTER}`);
+  await tab.see(`${FIELD}:focus a`, "the plan");
+  expect(await draftIn(tab)).toBe(
+    "Pay to**day**\n1. ask Tom\n   1. \\*see\\* [the plan](https://example.org)",
+  );
+  await tab.type(ENTER);
+  await tab.see(`${SENT} ol ol`, "*see* the plan");
 }
 
 /** WebKit has no WebP encoder, so its preview is a JPEG, which can't be transparent. */

@@ -6,7 +6,7 @@ export function composer(page: Page) {
   return page.locator(".composer :is([data-field], textarea)");
 }
 
-/** The Markdown in a field. The editor is no input element, but has a `value` too. */
+/** The body that a field would send. The editor is no input element, but has a `value` too. */
 export function textIn(field: Locator): Promise<string> {
   return field.evaluate((element: HTMLTextAreaElement) => element.value);
 }

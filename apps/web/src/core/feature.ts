@@ -204,4 +204,6 @@ export interface CommandContext {
   readonly open: OpenDialog;
   /** The composer's field, for a popup to open beside. */
   readonly anchor: Element | undefined;
+  /** The form of the message in a `peopleText`. Other arguments are as they were typed. */
+  readonly exact: boolean | undefined;
 }

@@ -2,6 +2,8 @@
 import { until } from "../../../harness/until.ts";
 import type { Driver } from "./engine.ts";
 
+export const BACKSPACE = "\uE003";
+export const TAB = "\uE004";
 export const ENTER = "\uE007";
 export const SHIFT = "\uE008";
 export const CTRL = "\uE009";

@@ -1,5 +1,5 @@
 import type { Room } from "@parley/client/browser";
-import { hasMentionSign } from "@parley/protocol/text";
+import { hasMentionSign, type MessageText } from "@parley/protocol/text";
 import type { Chat } from "../../chat/chat.ts";
 import { withEmoji } from "../../ui/emoji/with-emoji.ts";
 import { firstSign } from "../../ui/format.ts";
@@ -14,12 +14,12 @@ const FACE = /```.*?(?:```|$)|`[^`\n]*`|(?<!\S)[:;]-?[()D](?=_?(?:\s|$))/gs;
 const withFaces = (text: string) => text.replace(FACE, (all) => FACES[all.replace("-", "")] ?? all);
 
 /** What is sent for a typed text: with emoji for shortcodes, and usernames for display names. */
-export async function bodyOf(chat: Chat, room: Room, typed: string): Promise<string> {
-  const text = await withEmoji(withFaces(typed));
-  if (!hasMentionSign(text)) return text;
-  const late = new Promise<string>((resolve) => setTimeout(resolve, WAIT_MS, text));
+export async function textToSend(chat: Chat, room: Room, typed: MessageText): Promise<MessageText> {
+  const text = { body: await withEmoji(withFaces(typed.body)), exact: typed.exact || undefined };
+  if (!hasMentionSign(text.body)) return text;
+  const late = new Promise<string>((resolve) => setTimeout(resolve, WAIT_MS, text.body));
   const named = import("./names.ts").then(({ withNamesOf }) => withNamesOf(chat, room, text));
-  return await Promise.race([named.catch(() => text), late]);
+  return { ...text, body: await Promise.race([named.catch(() => text.body), late]) };
 }
 
 /** `+:eyes:` or `+👀` stands for that reaction to the last message. */

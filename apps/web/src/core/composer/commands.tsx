@@ -1,6 +1,14 @@
 // Runs slash commands. All but /help come from the features, or from the room's bots.
 
 import { COMMAND_SYNTAX, TEXT_COMMANDS, typedCommand } from "@parley/client/browser";
+import {
+  childrenOf,
+  type MessageText,
+  parse,
+  type Syntax,
+  typedFormOf,
+  write,
+} from "@parley/protocol/text";
 import { useChat } from "../../ui/chat-context.ts";
 import { useLoaded } from "../../ui/hooks.ts";
 import { Modal } from "../../ui/modal.tsx";
@@ -52,17 +60,23 @@ export function usageOf({ name, syntax }: Command): string {
   return args ? `/${name} ${t(args)}` : `/${name}`;
 }
 
-/** Rejects if the servers refuse it. A string is a message to send. */
-export async function runCommand(line: string, context: CommandContext): Promise<Note | string> {
+/** Rejects if the servers refuse it. A text is a message to send. */
+export async function runCommand(
+  typed: MessageText,
+  context: CommandContext,
+): Promise<Note | MessageText> {
   await loadDeferredAdditions();
-  const { word, name, rest } = typedCommand(line);
+  const { word, name, rest } = typedCommand(typedFormOf(typed));
+  const message = { body: typedCommand(typed.body).rest, exact: typed.exact };
   const named = (all: readonly Command[]) => all.find((one) => one.name === name);
   const found =
     named([HELP, ...added("commands")]) ??
     named(await botCommandsIn(context.chat, context.room.id));
   const shaped = found ? undefined : TEXT_COMMANDS.get(name)?.(rest);
-  if (shaped !== undefined) return shaped || { kind: "problem", text: t("command.meWhat") };
-  const args = found && COMMAND_SYNTAX[found.syntax].exec(rest);
+  if (shaped === "") return { kind: "problem", text: t("command.meWhat") };
+  if (shaped !== undefined) return typed.exact ? shapeTree(name, parse(message)) : { body: shaped };
+  const line = found?.syntax === "peopleText" ? message.body : rest;
+  const args = found && COMMAND_SYNTAX[found.syntax].exec(line);
   if (!found || !args) {
     const text = found
       ? t("command.usage", { usage: usageOf(found) })
@@ -71,6 +85,16 @@ export async function runCommand(line: string, context: CommandContext): Promise
   }
   const result = await found.run(context, ...args.slice(1).map((arg = "") => arg));
   return { kind: "done", text: typeof result === "string" ? result : "" };
+}
+
+/** As `TEXT_COMMANDS`, whose marks would mean something else in an exact text. */
+function shapeTree(name: string, tree: Syntax[]): MessageText {
+  const paragraphs = tree.filter((block) => typeof block !== "string" && block.kind === "p");
+  const lines = paragraphs.map(childrenOf);
+  const ending = ` ${TEXT_COMMANDS.get(name)?.("")}`;
+  if (name === "me") for (const line of lines) line.push({ kind: "em", children: line.splice(0) });
+  else (paragraphs.at(-1) === tree.at(-1) ? childrenOf(tree.at(-1)) : tree).push(ending);
+  return write(tree);
 }
 
 function Help({ room, onClose }: DialogProps) {

@@ -7,7 +7,7 @@ import { isDirect, plainName } from "../../ui/format.ts";
 import { useLoaded, useWindowEvent } from "../../ui/hooks.ts";
 import { Listbox, useListbox } from "../../ui/listbox.tsx";
 import { usageOf, useCommands } from "./commands.tsx";
-import { edit } from "./edits.ts";
+import { completeToken, textBeforeCursor } from "./cursor.ts";
 import type { FieldKey, FieldRef } from "./field.ts";
 import { keepFocus } from "./format-bar.tsx";
 import { usePeopleOffers } from "./people-offers.tsx";
@@ -26,9 +26,9 @@ export function useCompletion(field: FieldRef, roomId: number, hasCommands: bool
     matchMedia("(max-height: 34rem)").matches ? offers.slice(0, LOW_SCREEN_MAX) : offers,
   );
   const look = () => {
-    const { value = "", selectionStart, selectionEnd } = field.current ?? {};
-    const hasCursor = document.activeElement === field.current && selectionStart === selectionEnd;
-    const now = hasCursor ? tokenOf(value.slice(0, selectionEnd)) : "";
+    const { current } = field;
+    const now =
+      current && document.activeElement === current ? tokenOf(textBeforeCursor(current)) : "";
     if (now === token) return;
     setToken(now);
     setDismissed("");
@@ -46,11 +46,8 @@ export function useCompletion(field: FieldRef, roomId: number, hasCommands: bool
       else field.current?.removeAttribute(name);
     }
   });
-  const complete = ({ word }: Offer) =>
-    edit(field.current, ({ text, to }) => {
-      if (!text.endsWith(token, to)) return undefined;
-      return { from: to - token.length, to: text[to] === " " ? to + 1 : to, insert: `${word} ` };
-    });
+  const complete = ({ word, label }: Offer) =>
+    field.current !== null && completeToken(field.current, token, word, label);
   /** Returns whether it used the key. */
   const onKey = (event: FieldKey): boolean => {
     const { key, shiftKey, ctrlKey, metaKey, altKey } = event;
@@ -101,7 +98,13 @@ function useOffers(roomId: number, token: string, isCommand: boolean): readonly 
       // "#12" is more likely a ticket than part of a room's name.
       if (/^\d+$/.test(typed)) return [];
       const rooms = sync.rooms.getSnapshot().rooms.filter((room) => !isDirect(room));
-      return best(rooms.map(({ name }) => ({ word: `#${name}`, name: `#${plainName(name)}` })));
+      return best(
+        rooms.map(({ name }) => ({
+          word: `#${name}`,
+          name: `#${plainName(name)}`,
+          label: `#${plainName(name)}`,
+        })),
+      );
     }
     case "/":
       return best(

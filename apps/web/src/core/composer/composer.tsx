@@ -44,7 +44,7 @@ export function Composer({ writing, onEditLast }: ComposerProps) {
   };
   const onKey = ({ key, altKey }: FieldKey) => {
     if (key === "Escape" && replyToSeq > 0) acts.cancel();
-    else if (key === "ArrowUp" && !altKey && draft.text === "") onEditLast();
+    else if (key === "ArrowUp" && !altKey && draft.text.body === "") onEditLast();
     else return false;
     return true;
   };
@@ -61,7 +61,7 @@ export function Composer({ writing, onEditLast }: ComposerProps) {
         placeholder={short || label}
         onText={(text) => {
           draft.change(text);
-          if (whyNot || !/^\s*[^\s/]/.test(text)) return;
+          if (whyNot || !/^\s*[^\s/]/.test(text.body)) return;
           for (const { onType } of installedFeatures()) onType?.(chat, room.id, threadRootSeq);
         }}
         onKey={onKey}

@@ -1,6 +1,6 @@
 import { LIMITS } from "@parley/client/browser";
-import { typedFormOf } from "@parley/protocol/text";
-import { useEffect, useEffectEvent, useState } from "react";
+import type { MessageText } from "@parley/protocol/text";
+import { useEffect, useEffectEvent, useRef, useState } from "react";
 import { onKeptElsewhere } from "../../chat/local-storage.ts";
 import { DRAFT_FILES_MAX } from "../../chat/uploads.ts";
 import { sayProblem } from "../../text/problem-text.ts";
@@ -22,25 +22,27 @@ export function useDraft({ room, threadRootSeq, field, saved }: Writing) {
   const chat = useChat();
   // First, because it may put a text back into the draft.
   const uploads = chat.uploads(room.id, threadRootSeq);
-  const stored = () => typedFormOf(saved.get());
-  const [text, setText] = useState(stored);
+  const [text, setText] = useState(saved.get);
+  const shown = useRef(text);
   /** A paste that is too long for the field. */
   const [aside, showAside] = useState(saved.aside.get);
   const [note, setNote] = useState<Note>();
   const warn = (why: string) => setNote({ kind: "problem", text: why });
   const fail = (cause: unknown) => sayProblem(cause, warn);
   /** Still right after the user has left the room. */
-  const current = () => field.current?.value ?? stored();
-  const show = (next: string) => {
+  const current = () => (field.current ? shown.current : saved.get());
+  const show = (next: MessageText) => {
+    shown.current = next;
     setText(next);
     setNote(undefined);
   };
-  const change = (next: string) => {
+  const change = (next: MessageText) => {
     show(next);
-    saved.set({ body: next });
+    saved.set(next);
   };
   const follow = useEffectEvent(() => {
-    if (stored() !== current()) show(stored());
+    const stored = saved.get();
+    if (stored.body !== current().body || !stored.exact !== !current().exact) show(stored);
     showAside(saved.aside.get());
   });
   useEffect(() => onKeptElsewhere(saved.key, follow), [saved]);
@@ -59,7 +61,7 @@ export function useDraft({ room, threadRootSeq, field, saved }: Writing) {
       return false;
     }
   };
-  const tooLong = tooLongText(text, LIMITS.bodyBytesMax);
+  const tooLong = tooLongText(text.body, LIMITS.bodyBytesMax);
   const state = { field, text, aside, tooLong, note, uploads };
   return { ...state, current, change, attach, fail, setAside, setNote };
 }

@@ -1,5 +1,4 @@
-// Changes to a field that the browser can undo.
-import type { Field } from "./field.ts";
+// Changes to the plain box that the browser can undo.
 
 /** Chromium's `insertText` lays out the field once per line, which takes seconds for hundreds. */
 const TYPED_LINES_MAX = 50;
@@ -22,18 +21,17 @@ export interface Change {
 
 export type Editing = (now: Selected) => Change | undefined;
 
-function selectedIn(field: Field): Selected {
+function selectedIn(field: HTMLTextAreaElement): Selected {
   return { text: field.value, from: field.selectionStart, to: field.selectionEnd };
 }
 
 /** Returns whether there was a change to make. */
-export function edit(field: Field | null, editing: Editing): boolean {
+export function edit(field: HTMLTextAreaElement | null, editing: Editing): boolean {
   const change = field && !field.readOnly && editing(selectedIn(field));
   if (!change) return false;
-  const { from, to, insert, select: [start, end] = [insert.length, insert.length] } = change;
+  const { from, insert, select: [start, end] = [insert.length, insert.length] } = change;
   field.focus();
-  if (field instanceof HTMLTextAreaElement) replaceInBox(field, change);
-  else field.replaceRange?.(from, to, insert);
+  replaceInBox(field, change);
   field.setSelectionRange(from + start, from + end);
   return true;
 }

@@ -2,17 +2,12 @@
 import { ObservableValue } from "@parley/client/browser";
 import type { KeyboardEvent, RefObject } from "react";
 import { read, write } from "../../chat/local-storage.ts";
+import type { Editor } from "./editor/editor.ts";
 
-/** Both hold Markdown, count in its UTF-16 units, and have the attribute `data-field`. */
-export interface Field extends HTMLElement {
-  readonly value: string;
-  readonly selectionStart: number;
-  readonly selectionEnd: number;
-  readonly readOnly: boolean;
-  setSelectionRange(start: number, end: number): void;
-  /** Only the editor has it. It is one step to undo. */
-  replaceRange?(from: number, to: number, text: string): void;
-}
+/** Both have the attribute `data-field`, and the message's body as their `value`. */
+export type Field =
+  | (HTMLDivElement & { readonly editor: Editor; readonly value: string })
+  | (HTMLTextAreaElement & { readonly editor?: undefined });
 
 export type FieldRef = RefObject<Field | null>;
 export type FieldKey = KeyboardEvent<Field>;

@@ -1,11 +1,17 @@
-import { type KeyboardEvent, type MouseEvent, useState } from "react";
+import { type KeyboardEvent, type MouseEvent, useEffect, useState } from "react";
 import { isAppleDevice, keyNames } from "../../text/keys.ts";
 import { locale } from "../../text/locale.ts";
 import { IconButton } from "../../ui/icon.tsx";
 import { isPressed } from "../../ui/keyboard.ts";
+import { Menu, type MenuItem } from "../../ui/menu.tsx";
+import { EDITOR_UPDATE, type Editor, importTables } from "./editor/editor.ts";
+import { FORMATS, isInTable } from "./editor/formats.ts";
+import { indent, outdent } from "./editor/keys.ts";
+import { selectedLink } from "./editor/links.ts";
 import { edit } from "./edits.ts";
-import type { FieldKey, FieldRef } from "./field.ts";
-import { FORMATS, removeEmptyFormat } from "./formats.ts";
+import type { Field, FieldKey, FieldRef } from "./field.ts";
+import { LinkDialog } from "./link-dialog.tsx";
+import { PLAIN_FORMATS, removeEmptyFormat } from "./plain-formats.ts";
 import { t } from "./texts.ts";
 
 const BUTTONS = [
@@ -17,30 +23,110 @@ const BUTTONS = [
   ["numberedList", "format.numberedList"],
   ["quote", "format.quote"],
   ["code", "format.code"],
+  ["codeBlock", "format.codeBlock"],
 ] as const;
+
+const TABLE_ITEMS = [
+  ["addRowAfter", "format.addRow"],
+  ["addColumnAfter", "format.addColumn"],
+  ["deleteRow", "format.deleteRow"],
+  ["deleteColumn", "format.deleteColumn"],
+  ["deleteTable", "format.deleteTable"],
+] as const;
+
+type FormatName = (typeof BUTTONS)[number][0];
 
 /** Keeps the selection visible and a phone's keyboard open. */
 export const keepFocus = (event: MouseEvent) => event.preventDefault();
 
-/** Returns whether it used the key. */
-export function onFormatKey(event: FieldKey): boolean {
-  const field = event.currentTarget;
-  if (event.key === "Backspace") return edit(field, removeEmptyFormat);
-  // On a Mac, Ctrl B moves the cursor.
-  if (!(isAppleDevice ? event.metaKey : event.ctrlKey)) return false;
-  const [name] = BUTTONS.find(([, , keys]) => keys && isPressed(event, keys)) ?? [];
-  const opensSwitcher = name === "link" && field.selectionStart === field.selectionEnd;
-  return name !== undefined && !opensSwitcher && edit(field, FORMATS[name]);
+/** The toolbar with its dialog, and its keys. */
+export function useFormatBar(field: FieldRef) {
+  const [linking, setLinking] = useState<Editor>();
+  const apply = (name: FormatName) => {
+    const { current } = field;
+    if (!current?.editor) edit(current, PLAIN_FORMATS[name]);
+    else if (name !== "link") current.editor.run(FORMATS[name].toggle);
+    else if (!FORMATS.codeBlock.isActive(current.editor.readState())) setLinking(current.editor);
+  };
+  /** Returns whether it used the key. */
+  const onKey = (event: FieldKey): boolean => {
+    const target: Field = event.currentTarget;
+    if (event.key === "Backspace") return !target.editor && edit(target, removeEmptyFormat);
+    // On a Mac, Ctrl B moves the cursor.
+    if (!(isAppleDevice ? event.metaKey : event.ctrlKey)) return false;
+    const [name] = BUTTONS.find(([, , keys]) => keys && isPressed(event, keys)) ?? [];
+    const opensSwitcher = name === "link" && !hasWordsToLink(target);
+    if (name === undefined || opensSwitcher) return false;
+    apply(name);
+    return true;
+  };
+  const bar = (
+    <>
+      <FormatBar field={field} onFormat={apply} />
+      {linking && <LinkDialog editor={linking} onClose={() => setLinking(undefined)} />}
+    </>
+  );
+  return { bar, onKey };
+}
+
+function hasWordsToLink(field: Field): boolean {
+  if (field.editor) return selectedLink(field.editor.readState()).text !== "";
+  return field.selectionStart !== field.selectionEnd;
+}
+
+/** The formats at the selection, and whether it is in a `table`. The plain box has no such list. */
+function useActiveFormats(field: FieldRef): readonly string[] | undefined {
+  // As one string, so that a key that changes none of them renders nothing.
+  const [names, setNames] = useState<string>();
+  useEffect(() => {
+    const view = field.current?.editor?.view;
+    if (view === undefined) return;
+    const look = () => {
+      const { state } = view;
+      const active = BUTTONS.map(([name]) => name).filter((name) =>
+        name === "link" ? selectedLink(state).url !== "" : FORMATS[name].isActive(state),
+      );
+      setNames([...active, isInTable(state) ? "table" : ""].join());
+    };
+    look();
+    view.dom.addEventListener(EDITOR_UPDATE, look);
+    return () => view.dom.removeEventListener(EDITOR_UPDATE, look);
+  }, [field]);
+  return names?.split(",");
+}
+
+/** For the table or the list that the cursor is in. A phone has no Tab key. */
+function moreItems(field: FieldRef, active: readonly string[] = []): MenuItem[] {
+  const run: Editor["run"] = (command) => field.current?.editor?.run(command) ?? false;
+  if (active.includes("table")) {
+    return TABLE_ITEMS.map(([name, label]) => ({
+      label: t(label),
+      onSelect: async () => run((await importTables()).TABLE_COMMANDS[name]),
+    }));
+  }
+  if (!active.includes("list") && !active.includes("numberedList")) return [];
+  return [
+    { label: t("format.indent"), onSelect: () => run(indent) },
+    { label: t("format.outdent"), onSelect: () => run(outdent) },
+  ];
+}
+
+interface FormatBarProps {
+  readonly field: FieldRef;
+  readonly onFormat: (name: FormatName) => void;
 }
 
 /** One tab stop. In a narrow field it hides behind a button. */
-export function FormatBar({ field }: { readonly field: FieldRef }) {
+function FormatBar({ field, onFormat }: FormatBarProps) {
   const [isOpen, setIsOpen] = useState(false);
   const [current, setCurrent] = useState(0);
-  const onKeyDown = ({ key, currentTarget }: KeyboardEvent) => {
+  const active = useActiveFormats(field);
+  const more = moreItems(field, active);
+  const onKeyDown = ({ key, currentTarget, target }: KeyboardEvent) => {
     if (key !== "ArrowLeft" && key !== "ArrowRight") return;
     const step = (key === "ArrowRight") === (locale.direction === "ltr") ? 1 : -1;
-    [...currentTarget.querySelectorAll("button")].at((current + step) % BUTTONS.length)?.focus();
+    const buttons = [...currentTarget.querySelectorAll("button")];
+    buttons.at((buttons.indexOf(target as HTMLButtonElement) + step) % buttons.length)?.focus();
   };
   return (
     <>
@@ -59,12 +145,22 @@ export function FormatBar({ field }: { readonly field: FieldRef }) {
             icon={name}
             label={t(label)}
             title={keys ? t("format.keys", { name: t(label), keys: keyNames(keys) }) : t(label)}
+            aria-pressed={active?.includes(name)}
             tabIndex={at === current ? 0 : -1}
             onFocus={() => setCurrent(at)}
             onMouseDown={keepFocus}
-            onClick={() => edit(field.current, FORMATS[name])}
+            onClick={() => onFormat(name)}
           />
         ))}
+        {more.length > 0 && (
+          <Menu
+            label={t(active?.includes("table") ? "format.table" : "format.indentation")}
+            icon={active?.includes("table") ? "table" : "indent"}
+            items={more}
+            tabIndex={-1}
+            onMouseDown={keepFocus}
+          />
+        )}
       </div>
     </>
   );

@@ -1,5 +1,5 @@
 import { type Attachment, LIMITS, type Message } from "@parley/client/browser";
-import { hasMentionSign, namingsIn, proseOf } from "@parley/protocol/text";
+import { hasMentionSign, type MessageText, namingsIn, proseOf } from "@parley/protocol/text";
 import { useEffect, useRef, useState } from "react";
 import type { Edit } from "../../chat/subjects.ts";
 import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
@@ -94,25 +94,32 @@ function EditedFiles({ files, onRemove }: EditedFilesProps) {
   );
 }
 
-function namingsOf(text: string): number {
-  return hasMentionSign(text) ? [...namingsIn(proseOf(text).join("\n"))].length : 0;
+function namingsOf(text: MessageText): number {
+  return hasMentionSign(text.body) ? [...namingsIn(proseOf(text).join("\n"))].length : 0;
 }
 
 function useEdit(message: Message, onDone: () => void) {
   const { client, subjects } = useChat();
-  const { roomId, seq, body: saved, version } = message;
+  const { roomId, seq, version } = message;
   const [edit, setEdit] = useState<Edit>(
-    () => subjects.editOf(message) ?? { body: saved, version, removedFileIds: [] },
+    () =>
+      subjects.editOf(message) ?? {
+        body: message.body,
+        exact: message.exact,
+        version,
+        removedFileIds: [],
+      },
   );
   const [refusal, setRefusal] = useState("");
   const { run, isBusy, problem: failure, dismiss } = useAction();
   const isOpen = useRef(true);
-  const text = edit.body;
-  const tooLong = tooLongText(text, LIMITS.bodyBytesMax);
+  const text: MessageText = edit;
+  const isChanged = text.body !== message.body || !text.exact !== !message.exact;
+  const tooLong = tooLongText(text.body, LIMITS.bodyBytesMax);
   const canRemove = useIsSurelyUpgraded();
   const isRemoved = ({ fileId }: Attachment) => edit.removedFileIds.includes(fileId);
   const files = message.attachments.filter((file) => !isRemoved(file));
-  const isEmpty = text.trim() === "";
+  const isEmpty = text.body.trim() === "";
   const canSave = !isBusy && tooLong === "" && (!isEmpty || (canRemove && files.length > 0));
   const keep = (next: Edit) => {
     setRefusal("");
@@ -120,7 +127,7 @@ function useEdit(message: Message, onDone: () => void) {
     setEdit(next);
     subjects.setEdit(message, next);
   };
-  const change = (body: string) => keep({ ...edit, body });
+  const change = ({ body, exact }: MessageText) => keep({ ...edit, body, exact });
   const remove = ({ fileId }: Attachment) =>
     keep({ ...edit, removedFileIds: [...edit.removedFileIds, fileId] });
   const close = () => {
@@ -133,18 +140,19 @@ function useEdit(message: Message, onDone: () => void) {
   const store = async () => {
     // Another device may have removed some of them since.
     const removedFileIds = message.attachments.filter(isRemoved).map(({ fileId }) => fileId);
-    if (text !== saved || removedFileIds.length > 0) {
-      const body = await withEmoji(text.trimEnd());
+    if (isChanged || removedFileIds.length > 0) {
+      const body = isChanged ? await withEmoji(text.body.trimEnd()) : text.body;
+      const exact = text.exact === true;
       const ofFiles = { removedFileIds, allowEmptyBody: isEmpty };
-      await client.call("edit", { roomId, seq, body, expectedVersion: version, ...ofFiles });
+      await client.call("edit", { roomId, seq, body, exact, expectedVersion: version, ...ofFiles });
     }
     close();
   };
   const save = () => canSave && run(store);
   const refuse = (huge: string) => setRefusal(tooLongText(huge, LIMITS.bodyBytesMax));
-  const isStale = !isBusy && !message.deleted && version !== edit.version && text !== saved;
+  const isStale = !isBusy && !message.deleted && version !== edit.version && isChanged;
   const problem = tooLong || refusal || failure;
-  const namesMore = namingsOf(text) > namingsOf(saved);
+  const namesMore = namingsOf(text) > namingsOf(message);
   const state = { text, files, problem, isBusy, isStale, canSave, canRemove, namesMore };
   return { ...state, change, remove, close, save, refuse };
 }

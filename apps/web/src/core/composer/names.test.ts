@@ -17,9 +17,11 @@ test.each([
   ["@tom baker, @Tom Okafor.", "@tom, @tokafor."],
   ["你好＠王明你好", "你好＠wm你好"],
   ["`@Tom Okafor` is @Tom Okafor", "`@Tom Okafor` is @tokafor"],
-])("%j is sent as %j", (typed, sent) => expect(withUsernames(typed, MEMBERS, [])).toBe(sent));
+])("%j is sent as %j", (typed, sent) =>
+  expect(withUsernames({ body: typed }, MEMBERS, [])).toBe(sent),
+);
 
 test.each(["@Tom Okafors", "@ann please look", "@Ann", "@here", "@Kim Lee", "> @Tom Okafor"])(
   "%j is sent as it is",
-  (typed) => expect(withUsernames(typed, MEMBERS, [])).toBe(typed),
+  (typed) => expect(withUsernames({ body: typed }, MEMBERS, [])).toBe(typed),
 );

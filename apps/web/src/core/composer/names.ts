@@ -4,6 +4,7 @@ import type { Account, Room } from "@parley/client/browser";
 import {
   beginsWithName,
   foldName,
+  type MessageText,
   NAMINGS_MAX,
   namingsIn,
   proseOf,
@@ -18,7 +19,7 @@ const ASKED_MAX = 10;
 const DEADLINE = { deadlineMs: 2_000 };
 const NAME_CHARACTERS_MAX = 128;
 
-export async function withNamesOf({ client, people }: Chat, room: Room, text: string) {
+export async function withNamesOf({ client, people }: Chat, room: Room, text: MessageText) {
   const members = new Map(people.of(room.id).map((one) => [one.id, one]));
   if (members.size < room.memberCount && client.state.phase === "online") {
     const typed = proseOf(text).flatMap((prose) =>
@@ -36,10 +37,15 @@ export async function withNamesOf({ client, people }: Chat, room: Room, text: st
 /**
  * Replaces the display name of one of `members` after each sign. `others` only keep their names.
  */
-export function withUsernames(text: string, members: readonly Person[], others: readonly Person[]) {
+export function withUsernames(
+  { body, exact }: MessageText,
+  members: readonly Person[],
+  others: readonly Person[],
+) {
   const byKey = new Map([...others, ...members].map((one) => [foldName(one.username), one]));
-  let result = text;
-  for (const { at, word } of [...namingsIn(text)].slice(0, NAMINGS_MAX).reverse()) {
+  let result = body;
+  const proseIn = (body: string) => proseOf({ body, exact }).join();
+  for (const { at, word } of [...namingsIn(body)].slice(0, NAMINGS_MAX).reverse()) {
     const rest = result.slice(at + 1);
     const [person, second] = members
       .filter(({ displayName, deactivated }) => !deactivated && beginsWithName(rest, displayName))
@@ -52,7 +58,7 @@ export function withUsernames(text: string, members: readonly Person[], others: 
     if (foldName(typed) === foldName(person.username)) continue;
     const next = result.slice(0, at + 1) + person.username + rest.slice(typed.length);
     // Code and quotations stay as they were typed.
-    if (proseOf(next).join() !== proseOf(result).join()) result = next;
+    if (proseIn(next) !== proseIn(result)) result = next;
   }
   return result;
 }

@@ -23,7 +23,7 @@ interface NoticesProps {
 export function Notices({ writing, draft, whyNot }: NoticesProps) {
   const { kind, text = "" } = draft.note ?? {};
   const sendAnyway = () => {
-    flushSync(() => draft.change(`/${draft.text.trimStart()}`));
+    flushSync(() => draft.change({ ...draft.text, body: `/${draft.text.body.trimStart()}` }));
     draft.field.current?.focus();
     draft.field.current?.closest("form")?.requestSubmit();
   };

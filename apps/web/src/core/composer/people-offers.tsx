@@ -17,7 +17,7 @@ function offerOf(person: Account, isOutside: boolean): Offer {
   const name = personName(person);
   const word = `@${person.username}`;
   const hint = isOutside ? t("composer.outsider", { name: plainName(word) }) : plainName(word);
-  return { word, name, sign: <Avatar id={person.id} name={name} />, hint };
+  return { word, name, label: `@${name}`, sign: <Avatar id={person.id} name={name} />, hint };
 }
 
 /** `typed` is undefined unless a name is being typed. A command may name anybody. */
@@ -53,11 +53,11 @@ export function usePeopleOffers(roomId: number, typed: string | undefined, isCom
   const inside = offers.length - outsiders.length;
   const groups = userGroups
     .map((name) => `@${name}`)
-    .map((word) => ({ word, name: word, sign, hint: t("composer.group") }));
+    .map((word) => ({ word, name: word, label: word, sign, hint: t("composer.group") }));
   return offers.toSpliced(
     inside,
     0,
     ...groups,
-    ...words.map((word) => ({ word, name: word, sign, hint })),
+    ...words.map((word) => ({ word, name: word, label: word, sign, hint })),
   );
 }

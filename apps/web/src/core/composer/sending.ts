@@ -1,14 +1,15 @@
 // Text leaves the field only once it is stored: by the outbox, or as waiting for its files.
 import { LIMITS, type OutboxFile, roomCopyId } from "@parley/client/browser";
+import type { MessageText } from "@parley/protocol/text";
 import { useCallback, useRef } from "react";
-import { flushSync } from "react-dom";
 import { persistIfSlow } from "../../chat/local-storage.ts";
 import { useChat } from "../../ui/chat-context.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { useOpenDialog } from "../../ui/open-dialog.ts";
 import type { ComposerButtonProps } from "../feature.ts";
-import { bodyOf, isCustomEmoji, reactionIn } from "./body.ts";
+import { isCustomEmoji, reactionIn, textToSend } from "./body.ts";
 import type { Draft } from "./draft.ts";
+import { HeldTexts } from "./held-texts.ts";
 import { t } from "./texts.ts";
 import { useWhyNot } from "./why-not.ts";
 import type { Writing } from "./writing.ts";
@@ -24,8 +25,8 @@ const unescaped = (text: string) =>
 type Choices = Partial<Pick<Writing, "replyToSeq" | "isAlsoToRoom">>;
 
 /** A file belongs to one message, so it stays in the thread. */
-const copyText = (body: string, files: readonly OutboxFile[]) =>
-  body || files.map(({ name }) => name).join(", ");
+const copyText = (text: MessageText, files: readonly OutboxFile[]): MessageText =>
+  text.body ? text : { body: files.map(({ name }) => name).join(", ") };
 
 export function useSubmit(writing: Writing, draft: Draft) {
   const whyNot = useWhyNot(writing.room, writing.threadRootSeq);
@@ -33,21 +34,27 @@ export function useSubmit(writing: Writing, draft: Draft) {
   const chosen = draft.uploads.of();
   const files = chosen.flatMap(({ file }) => file ?? []);
   const mustWait = files.length < chosen.length || files.length > LIMITS.filesPerMessageMax;
-  const isStoring = useRef(false);
+  const storing = useRef<HeldTexts>(undefined);
   const sender = useSender(writing, draft);
-  const isMessage = !isCommand(draft.text);
-  const isEmpty = draft.text.trim() === "" && chosen.length === 0;
+  const isMessage = !isCommand(draft.text.body);
+  const isEmpty = draft.text.body.trim() === "" && chosen.length === 0;
   const isRefused = (whyNot !== "" && isMessage) || draft.tooLong !== "";
+  const withHeld = (store: (held: HeldTexts) => Promise<void>) => {
+    const held = new HeldTexts(draft);
+    storing.current = held;
+    return store(held).finally(() => {
+      held.release();
+      storing.current = undefined;
+    });
+  };
   const submit = async () => {
     if (isRefused) return;
-    if (isStoring.current) return sender.queue();
-    if (isEmpty) return;
-    isStoring.current = true;
-    await sender.send(mustWait ? undefined : files).catch(draft.fail);
-    isStoring.current = false;
+    if (storing.current) storing.current.add();
+    else if (!isEmpty)
+      await withHeld((held) => sender.send(held, mustWait ? undefined : files)).catch(draft.fail);
   };
   const canSubmit = !isRefused && !isEmpty;
-  const take = useStableTake((keep) => sender.take(files, keep));
+  const take = useStableTake((keep) => withHeld((held) => sender.take(held, files, keep)));
   const forButtons = { isReady: canSubmit && isMessage && !mustWait, take };
   return { submit, whyNot, canSubmit, forButtons };
 }
@@ -61,101 +68,91 @@ function useStableTake(take: Take): Take {
   return useCallback((keep) => latest.current(keep), []);
 }
 
-/** Fast typists press Enter again while a message is being stored. Each Enter ends a message. */
 function useSender({ room, threadRootSeq, acts, ...writing }: Writing, draft: Draft) {
   const chat = useChat();
   const open = useOpenDialog();
   const { field, uploads } = draft;
-  /** The length of the field's text at each of those Enters. */
-  const enters = useRef<number[]>([]);
-  const queue = () => {
-    const end = draft.current().length;
-    // Ignoring key repeat bounds the queue by the text's length.
-    if (end !== enters.current.at(-1)) enters.current.push(end);
-  };
-  /** Text typed since then stays. */
-  const remove = (typed: string) => {
-    const now = draft.current();
-    const isIntact = now.startsWith(typed);
-    enters.current = isIntact ? enters.current.map((end) => end - typed.length) : [];
-    // The next read of the field must not see the old text.
-    if (isIntact) flushSync(() => draft.change(now.slice(typed.length)));
-  };
+  const prepare = ({ body, exact }: MessageText, files: OutboxFile[]) =>
+    textToSend(chat, room, { body: unescaped(files.length > 0 ? body.trim() : body), exact });
   const post = async (
-    typed: string,
+    typed: MessageText,
     files: OutboxFile[],
     { replyToSeq, isAlsoToRoom }: Choices,
   ) => {
-    const body = await bodyOf(chat, room, unescaped(files.length > 0 ? typed.trim() : typed));
+    const text = await prepare(typed, files);
     const options = { threadRootSeq, replyToSeq, ...(files.length > 0 && { files }) };
-    const { clientMessageId, stored, committed } = chat.client.enqueue(room.id, body, options);
+    const { clientMessageId, stored, committed } = chat.client.enqueue(room.id, text, options);
     persistIfSlow(committed);
     await stored;
     if (isAlsoToRoom) {
       const copy = { replyToSeq: threadRootSeq, clientMessageId: roomCopyId(clientMessageId) };
-      chat.client.enqueue(room.id, copyText(body, files), copy);
+      chat.client.enqueue(room.id, copyText(text, files), copy);
     }
     return { committed };
   };
   /** Resolves with the text of a message, unless it was a command or a reaction. */
-  const perform = async (typed: string, hasFiles: boolean): Promise<string | undefined> => {
-    const emoji = hasFiles ? undefined : await reactionIn(typed);
+  const perform = async (held: HeldTexts, typed: MessageText, hasFiles: boolean) => {
+    const emoji = hasFiles ? undefined : await reactionIn(typed.body);
     if (emoji?.startsWith(":") && !(await isCustomEmoji(chat, emoji))) {
+      held.release();
       return void draft.setNote({ kind: "problem", text: t("composer.noEmoji", { emoji }) });
     }
     if (emoji && writing.lastSeq > 0) {
       await chat.client.call("react", { roomId: room.id, seq: writing.lastSeq, emoji, add: true });
-      return void remove(typed);
+      return void held.removeFirst();
     }
-    if (!isCommand(typed)) return typed;
+    if (!isCommand(typed.body)) return typed;
     const { runCommand } = await import("./commands.tsx");
     const anchor = field.current ?? undefined;
-    const outcome = await runCommand(typed, { chat, room, threadRootSeq, open, anchor });
-    if (typeof outcome === "string") return outcome;
-    if (outcome.kind === "done") remove(typed);
+    const outcome = await runCommand(typed, {
+      chat,
+      room,
+      threadRootSeq,
+      open,
+      anchor,
+      exact: typed.exact,
+    });
+    if ("body" in outcome) return outcome;
+    if (outcome.kind === "done") held.removeFirst();
     draft.setNote(outcome);
     // What follows may have been meant for another room.
-    enters.current = [];
+    held.release();
     return undefined;
   };
   /** Without `files`, the message waits for the draft's. */
-  const store = async (typed: string, files: OutboxFile[] | undefined, choices: Choices) => {
-    const text = /^\s*[/+]/.test(typed) ? await perform(typed, files?.length !== 0) : typed;
+  const store = async (
+    held: HeldTexts,
+    typed: MessageText,
+    files: OutboxFile[] | undefined,
+    choices: Choices,
+  ) => {
+    const text = /^\s*[/+]/.test(typed.body)
+      ? await perform(held, typed, files?.length !== 0)
+      : typed;
     if (text === undefined) return;
     if (files !== undefined) await post(text, files, choices);
-    remove(typed);
+    held.removeFirst();
     if (files !== undefined) uploads.clear(files);
     else
-      uploads.send({ body: text }, (some, isFirst) =>
-        isFirst ? post(text, some, choices) : post("", some, {}),
+      uploads.send(text, (some, isFirst) =>
+        isFirst ? post(text, some, choices) : post({ body: "" }, some, {}),
       );
     acts.sent();
   };
-  const send = async (files: OutboxFile[] | undefined) => {
-    enters.current = [];
-    // Keeps shortcodes from being replaced in text that `remove` has yet to find.
-    field.current?.toggleAttribute("data-sending", true);
-    try {
-      await store(draft.current(), files, writing);
-      for (let end = enters.current.shift(); end !== undefined; end = enters.current.shift()) {
-        const next = draft.current().slice(0, end);
-        if (next.trim() !== "") await store(next, [], {});
-      }
-    } finally {
-      field.current?.removeAttribute("data-sending");
-    }
+  const send = async (held: HeldTexts, files: OutboxFile[] | undefined) => {
+    await store(held, held.add(), files, writing);
+    while (held.first) await store(held, held.first, [], {});
   };
-  const take = async (files: OutboxFile[], keep: Parameters<Take>[0]) => {
+  const take = async (held: HeldTexts, files: OutboxFile[], keep: Parameters<Take>[0]) => {
     const { replyToSeq, isAlsoToRoom } = writing;
-    const text = draft.current();
-    const body = await bodyOf(chat, room, unescaped(files.length > 0 ? text.trim() : text));
+    const text = await prepare(held.add(), files);
     const clientFileIds = files.map(({ clientFileId }) => clientFileId);
-    await keep({ roomId: room.id, threadRootSeq, replyToSeq, body, clientFileIds });
-    remove(text);
+    await keep({ roomId: room.id, threadRootSeq, replyToSeq, ...text, clientFileIds });
+    held.removeFirst();
     uploads.clear(files);
     acts.taken();
     const copy = { threadRootSeq: 0, replyToSeq: threadRootSeq, clientFileIds: [] };
-    if (isAlsoToRoom) await keep({ roomId: room.id, body: copyText(body, files), ...copy });
+    if (isAlsoToRoom) await keep({ roomId: room.id, ...copyText(text, files), ...copy });
   };
-  return { queue, send, take };
+  return { send, take };
 }

@@ -20,6 +20,8 @@ export interface Offer {
   /** What is inserted. */
   readonly word: string;
   readonly name: string;
+  /** What its chip shows, if it becomes one. */
+  readonly label?: string;
   readonly sign?: ReactNode;
   readonly hint?: string;
 }

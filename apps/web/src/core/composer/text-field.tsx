@@ -1,34 +1,37 @@
 // The field of the composer and the editor. Typing and sending work before its tools have loaded.
 import { LIMITS } from "@parley/client/browser";
-import { isCodeOpen } from "@parley/protocol/text";
+import { isCodeOpen, isTooIntricate } from "@parley/protocol/text";
 import {
   type ClipboardEvent,
   type DragEvent,
   Fragment,
   type PropsWithChildren,
+  useEffect,
   useRef,
+  useState,
 } from "react";
 import { useStore } from "../../ui/hooks.ts";
-import { isComposing } from "../../ui/keyboard.ts";
+import { isComposing, isPressed } from "../../ui/keyboard.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
+import { Status } from "../../ui/parts.tsx";
 import { type BoxProps, EditorBox, PlainBox } from "./boxes.tsx";
-import { type FieldKey, isFieldPlain } from "./field.ts";
+import { toTree } from "./editor/to-message.ts";
+import { type Field, type FieldKey, isFieldPlain } from "./field.ts";
+import { type LeftOut, leftOutText } from "./paste/left-out.ts";
+import { loadReader, paste, pastePlainText } from "./pasting.ts";
+import { t } from "./texts.ts";
 
 const Tools = lazyPart(async () => (await import("./tools.tsx")).Tools);
 
 /** In UTF-16 units. Browsers take minutes to lay out a huge text. */
 const PASTE_MAX = 4 * LIMITS.bodyBytesMax;
 
-/** Each returns whether it handled the event. */
 export interface FieldHandlers {
+  /** Returns whether it used the key. */
   onKey(event: FieldKey): boolean;
-  onPaste(data: DataTransfer): boolean;
 }
 
-interface TextFieldProps
-  extends Omit<BoxProps, "events">,
-    Pick<FieldHandlers, "onKey">,
-    PropsWithChildren {
+interface TextFieldProps extends Omit<BoxProps, "events">, FieldHandlers, PropsWithChildren {
   readonly hasCommands?: boolean;
   readonly onEnter: () => void;
   readonly onHugeText: (text: string) => void;
@@ -41,38 +44,89 @@ export function TextField(props: TextFieldProps) {
   const tools = useRef<FieldHandlers>(null);
   const isPlain = useStore(isFieldPlain);
   const Box = isPlain ? PlainBox : EditorBox;
+  const pasting = usePasting(props);
   const onKeyDown = (event: FieldKey) => {
     // Escape must not reach the thread, which would close.
     if (isComposing(event)) return event.stopPropagation();
+    pasting.onKey(event);
     const isHandled = tools.current?.onKey(event) || onKey(event);
     if (!isHandled && !isSendKey(event)) return;
     event.preventDefault();
     event.stopPropagation();
-    if (!isHandled) onEnter();
+    if (!isHandled) pasting.onEnter();
   };
-  const takeHuge = (data: DataTransfer) => {
-    const text = data.getData("text/plain");
-    if (text.length > PASTE_MAX) onHugeText(text);
-    return text.length > PASTE_MAX;
-  };
-  const onPaste = (event: ClipboardEvent) => {
-    const data = event.clipboardData;
-    if (onFiles && isFilePaste(data)) onFiles(data.files);
-    else if (!takeHuge(data) && !tools.current?.onPaste(data)) return;
-    event.preventDefault();
-  };
-  const onDrop = (event: DragEvent) => takeHuge(event.dataTransfer) && event.preventDefault();
   // They come before the editor's own listeners, which leave alone what was prevented.
-  const events = { onKeyDownCapture: onKeyDown, onPasteCapture: onPaste, onDropCapture: onDrop };
+  const events = {
+    onKeyDownCapture: onKeyDown,
+    onPasteCapture: pasting.onPaste,
+    onDropCapture: pasting.onDrop,
+  };
+  const doc = box.field.current?.editor?.view.state.doc;
+  const notes = [
+    leftOutText(pasting.leftOut),
+    isPlain && box.value.exact ? t("composer.exact") : "",
+    doc && isTooIntricate(toTree(doc)) ? t("composer.tooIntricate") : "",
+  ];
   return (
-    <div className="text-field">
-      <Fragment key={`${isPlain}`}>
-        <Box {...box} events={events} />
-        <Tools handlers={tools} field={box.field} roomId={box.roomId} hasCommands={hasCommands} />
-      </Fragment>
-      {children}
-    </div>
+    <>
+      <Status className="note" text={notes.join(" ").trim()} />
+      <div className="text-field">
+        <Fragment key={`${isPlain}`}>
+          <Box {...box} events={events} />
+          <Tools handlers={tools} field={box.field} roomId={box.roomId} hasCommands={hasCommands} />
+        </Fragment>
+        {children}
+      </div>
+    </>
   );
+}
+
+function usePasting(props: TextFieldProps) {
+  const { value, onText, onHugeText, onFiles } = props;
+  const latest = useRef(props);
+  latest.current = props;
+  const wantsPlainText = useRef(false);
+  const pending = useRef<Promise<void>>(undefined);
+  // It stays until the next paste, or until the field is emptied.
+  const [leftOut, setLeftOut] = useState<readonly LeftOut[]>([]);
+  const isEmpty = value.body === "";
+  useEffect(() => (isEmpty ? setLeftOut([]) : undefined), [isEmpty]);
+  const take = (field: Field, data: DataTransfer, isPlainText: boolean) => {
+    const text = data.getData("text/plain") || data.getData("text/uri-list");
+    if (text.length > PASTE_MAX) return onHugeText(text);
+    if (isPlainText) return pastePlainText(field, text);
+    const target = { field, isExact: value.exact === true, onText };
+    pending.current = paste(target, { text, html: data.getData("text/html") })
+      .then(setLeftOut)
+      .finally(() => {
+        pending.current = undefined;
+      });
+  };
+  return {
+    leftOut,
+    onKey(event: FieldKey) {
+      wantsPlainText.current =
+        isPressed(event, "Ctrl Shift V") || isPressed(event, "Ctrl Alt Shift V");
+      if (event.key === "Control" || event.key === "Meta") void loadReader();
+    },
+    /** A message must not leave without what was pasted into it. */
+    onEnter: () => pending.current?.then(() => latest.current.onEnter()) ?? props.onEnter(),
+    onPaste(event: ClipboardEvent<Field>) {
+      const data = event.clipboardData;
+      event.preventDefault();
+      if (onFiles && isFilePaste(data)) onFiles(data.files);
+      else take(event.currentTarget, data, wantsPlainText.current);
+    },
+    onDrop(event: DragEvent<Field>) {
+      const { currentTarget: field, dataTransfer: data } = event;
+      const isHuge = data.getData("text/plain").length > PASTE_MAX;
+      const isFromOutside = field.editor?.view.dragging === null && !data.types.includes("Files");
+      if (!isHuge && !isFromOutside) return;
+      event.preventDefault();
+      field.editor?.moveCursorTo(event.clientX, event.clientY);
+      take(field, data, false);
+    },
+  };
 }
 
 /** Office programs add a picture to copied text. A copied file comes with its name or URL. */
@@ -87,7 +141,10 @@ function isFilePaste(data: DataTransfer): boolean {
 function isSendKey(event: FieldKey): boolean {
   if (event.key !== "Enter" || event.shiftKey) return false;
   if (event.ctrlKey || event.metaKey) return true;
-  const { value, selectionStart } = event.currentTarget;
+  const field: Field = event.currentTarget;
   // Enter breaks the line in code, and on touch keyboards, which have no Shift Enter.
-  return !matchMedia("(pointer: coarse)").matches && !isCodeOpen(value.slice(0, selectionStart));
+  if (matchMedia("(pointer: coarse)").matches) return false;
+  return !(field.editor
+    ? field.editor.isInCodeBlock()
+    : isCodeOpen(field.value.slice(0, field.selectionStart)));
 }

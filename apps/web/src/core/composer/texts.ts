@@ -49,6 +49,10 @@ export const { english, t, rich } = catalogue({
   "composer.asFile": "Attach as file",
   "composer.asideCopy": "Copy text",
   "composer.asideDrop": "Discard",
+  "composer.exact":
+    "In this text, marks also count within words. A backslash before one shows it as typed.",
+  "composer.tooIntricate":
+    "This is too much formatting for one message. It will be shown as plain text.",
   "composer.pick": "Insert emoji",
 
   "format.bar": "Formatting",
@@ -61,6 +65,20 @@ export const { english, t, rich } = catalogue({
   "format.numberedList": "Numbered list",
   "format.quote": "Quote",
   "format.code": "Code",
+  "format.codeBlock": "Code block",
+  "format.linkText": "Text",
+  "format.linkAddress": "Address",
+  "format.linkInvalid": "Enter a web or email address.",
+  "format.linkRemove": "Remove link",
+  "format.indentation": "Indentation",
+  "format.indent": "Increase indent",
+  "format.outdent": "Decrease indent",
+  "format.table": "Table",
+  "format.addRow": "Add row",
+  "format.addColumn": "Add column",
+  "format.deleteRow": "Delete row",
+  "format.deleteColumn": "Delete column",
+  "format.deleteTable": "Delete table",
 
   "command.title": "Commands",
   "command.escape": "To start a message with a slash, type two.",

@@ -27,11 +27,11 @@ export const additions: DeferredAdditions = {
   settings: [{ rank: 90, group: "general", View: BlockedPeople }],
 };
 
-async function message({ chat: { client } }: CommandContext, names: string, text: string) {
+async function message({ chat: { client }, exact }: CommandContext, names: string, text: string) {
   const { room } = await openConversation(client, names.match(/[^\s,@]+/g) ?? [names]);
   const roomId = room?.id ?? 0;
   if (text !== "") {
-    const { stored, committed } = client.enqueue(roomId, await withEmoji(text));
+    const { stored, committed } = client.enqueue(roomId, { body: await withEmoji(text), exact });
     // The message's row shows the outcome.
     committed.catch(() => {});
     await stored;

@@ -86,6 +86,8 @@ function Comment(props: ForwardProps & { readonly room: Room; readonly onBack: (
   const { run, isBusy, problem } = useAction();
   const field = useRef<Field>(null);
   const comment = useTyped(`forward ${message.id}`, "");
+  const form = useTyped(`forward ${message.id} form`, "");
+  const text = { body: comment.field.value, exact: form.field.value === "exact" };
   const [hugeText, setHugeText] = useState("");
   const author = useName(message.authorId, useAuthor(message));
   const name = placeName(room, chat.accountId);
@@ -97,12 +99,9 @@ function Comment(props: ForwardProps & { readonly room: Room; readonly onBack: (
   }, []);
   const send = async () => {
     stop.current = new AbortController();
-    await forward(
-      chat,
-      { message, author, room, comment: comment.field.value },
-      stop.current.signal,
-    );
+    await forward(chat, { message, author, room, comment: text }, stop.current.signal);
     comment.forget();
+    form.forget();
     onClose();
     toast({
       text: t("forward.done", { name }),
@@ -119,13 +118,14 @@ function Comment(props: ForwardProps & { readonly room: Room; readonly onBack: (
       <TextField
         field={field}
         roomId={room.id}
-        value={comment.field.value}
+        value={text}
         isReadOnly={isBusy}
         label={t("forward.comment")}
         placeholder={t("forward.comment")}
-        onText={(text) => {
+        onText={({ body, exact }) => {
           setHugeText("");
-          comment.set(text);
+          comment.set(body);
+          form.set(exact ? "exact" : "");
         }}
         onKey={() => false}
         onEnter={submit}

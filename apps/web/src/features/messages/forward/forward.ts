@@ -1,9 +1,9 @@
 // A forward is a message that quotes the original, links to it, and has copies of its files.
 import { type Attachment, LIMITS, type Message, type Room } from "@parley/client/browser";
 import { contentOf, downloadPreview, downloadStream, uploadStream } from "@parley/client/files";
-import { parse, quoteWithSource, writeWithin } from "@parley/protocol/text";
+import { type MessageText, parse, quoteWithSource, writeWithin } from "@parley/protocol/text";
 import type { Chat } from "../../../chat/chat.ts";
-import { bodyOf } from "../../../core/composer/body.ts";
+import { textToSend } from "../../../core/composer/body.ts";
 import { pathOf } from "../../../ui/route.ts";
 import { t } from "./texts.ts";
 
@@ -14,7 +14,7 @@ interface Forward {
   readonly message: Message;
   readonly author: string;
   readonly room: Room;
-  readonly comment: string;
+  readonly comment: MessageText;
 }
 
 /** Resolves once the message is in the outbox. */
@@ -22,7 +22,7 @@ export async function forward(chat: Chat, what: Forward, signal: AbortSignal): P
   const { message, author, room } = what;
   const files = [];
   for (const file of message.attachments) files.push(await copyOf(chat, file, signal));
-  const comment = await bodyOf(chat, room, what.comment.trim());
+  const comment = await textToSend(chat, room, what.comment);
   signal.throwIfAborted();
   const from = t("forward.from", { name: author });
   const path = pathOf({ ...message, thread: message.threadRootSeq });

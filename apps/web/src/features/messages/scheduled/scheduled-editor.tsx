@@ -1,4 +1,5 @@
 import { type LaterItem, LIMITS } from "@parley/client/browser";
+import type { MessageText } from "@parley/protocol/text";
 import { useEffect, useRef, useState } from "react";
 import type { Field, FieldKey } from "../../../core/composer/field.ts";
 import { TextField } from "../../../core/composer/text-field.tsx";
@@ -13,18 +14,20 @@ import { t } from "./texts.ts";
 export function ScheduledEditor({ item, onClose }: Closable & { readonly item: LaterItem }) {
   const { client } = useChat();
   const field = useRef<Field>(null);
-  const [text, setText] = useState(item.text);
+  const [text, setText] = useState<MessageText>({ body: item.text, exact: item.exact });
   const [refusal, setRefusal] = useState("");
   const { run, isBusy, problem } = useAction();
   useEffect(() => field.current?.focus(), []);
-  const tooLong = tooLongText(text, LIMITS.bodyBytesMax);
-  const canSave = !isBusy && tooLong === "" && (text.trim() !== "" || item.fileNames.length > 0);
+  const tooLong = tooLongText(text.body, LIMITS.bodyBytesMax);
+  const canSave =
+    !isBusy && tooLong === "" && (text.body.trim() !== "" || item.fileNames.length > 0);
   const store = async () => {
-    await client.call("editScheduled", { id: item.id, body: await withEmoji(text.trimEnd()) });
+    const body = text.body === item.text ? text.body : await withEmoji(text.body.trimEnd());
+    await client.call("editScheduled", { id: item.id, body, exact: text.exact === true });
     onClose();
   };
   const save = () => canSave && run(store);
-  const change = (next: string) => {
+  const change = (next: MessageText) => {
     setRefusal("");
     setText(next);
   };

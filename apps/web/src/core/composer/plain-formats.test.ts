@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Editing } from "./edits.ts";
-import { continueList, FORMATS } from "./formats.ts";
+import { continueList, PLAIN_FORMATS } from "./plain-formats.ts";
 
 /** ‹ and › mark the selection. */
 function after(editing: Editing, marked: string): string | undefined {
@@ -22,8 +22,8 @@ test.each([
   ["numberedList", "x\n‹a\nb›\ny", "x\n‹1. a\n2. b›\ny"],
   ["quote", "- a‹›", "> - a‹›"],
 ] as const)("%s turns %j into %j and back", (name, plain, formatted) => {
-  expect(after(FORMATS[name], plain)).toBe(formatted);
-  expect(after(FORMATS[name], formatted)).toBe(plain);
+  expect(after(PLAIN_FORMATS[name], plain)).toBe(formatted);
+  expect(after(PLAIN_FORMATS[name], formatted)).toBe(plain);
 });
 
 test.each([
@@ -36,9 +36,10 @@ test.each([
   ["link", "‹docs›", "[docs](‹url›)"],
   ["link", "‹https://example.org›", "[‹›](https://example.org)"],
   ["numberedList", "- a‹›", "1. a‹›"],
-  ["code", "see ‹a\nb›", "see \n```\na\nb\n```‹›"],
+  ["codeBlock", "‹›", "```\n‹›\n```"],
+  ["codeBlock", "see ‹a\nb›", "see \n```\na\nb\n```‹›"],
 ] as const)("%s turns %j into %j", (name, before, expected) => {
-  expect(after(FORMATS[name], before)).toBe(expected);
+  expect(after(PLAIN_FORMATS[name], before)).toBe(expected);
 });
 
 test.each([

@@ -1,4 +1,4 @@
-// Markdown formatting. Applying a format twice removes it.
+// Markdown formatting in the plain box. Applying a format twice removes it.
 import { isCodeOpen, UNSPACED } from "@parley/protocol/text";
 import { asBlock, type Change, type Editing, type Selected } from "./edits.ts";
 
@@ -108,14 +108,19 @@ const link: Editing = (now) => {
   return { from, to, insert, select };
 };
 
-const code: Editing = (now) => {
+const codeBlock: Editing = (now) => {
   const lines = now.text.slice(now.from, now.to).trimEnd().split("\n");
-  if (lines.length === 1) return inline("`")(now);
   const isFenced = lines[0]?.startsWith(FENCE) && lines.at(-1) === FENCE;
-  return asBlock(now, (isFenced ? lines.slice(1, -1) : [FENCE, ...lines, FENCE]).join("\n"), 1);
+  const change = asBlock(
+    now,
+    (isFenced ? lines.slice(1, -1) : [FENCE, ...lines, FENCE]).join("\n"),
+    1,
+  );
+  const inside = change.insert.indexOf(FENCE) + FENCE.length + 1;
+  return now.from === now.to ? { ...change, select: [inside, inside] } : change;
 };
 
-export const FORMATS = {
+export const PLAIN_FORMATS = {
   bold: inline("**"),
   italic: inline("_"),
   strike: inline("~~"),
@@ -123,7 +128,8 @@ export const FORMATS = {
   list: prefixed(/^[-*+] /, LIST_MARKER, () => "- "),
   numberedList: prefixed(/^\d{1,9}[.)] /, LIST_MARKER, (at) => `${at + 1}. `),
   quote: prefixed(/^> /, /^> /, () => "> "),
-  code,
+  code: inline("`"),
+  codeBlock,
 };
 
 /** A line break continues a list or quote. After an empty item it ends it. */

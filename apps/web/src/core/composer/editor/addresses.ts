@@ -1,0 +1,77 @@
+// An address that is written out is a link by itself. It has no mark, so whoever mends a typo in
+// it also mends where it leads.
+import { childrenOf, parseInline, type Syntax, textIn } from "@parley/protocol/text";
+import { Fragment, type Node } from "prosemirror-model";
+import { Transform } from "prosemirror-transform";
+import { marks, nodes } from "./schema.ts";
+
+/** It counts from the start of its line. */
+interface Address {
+  readonly from: number;
+  readonly to: number;
+  readonly url: string;
+}
+
+const MAY_HAVE_ADDRESS = /:\/\/|www\.|\w@/i;
+const known = new WeakMap<Node, Address[]>();
+
+export function addressesIn(line: Node): readonly Address[] {
+  const addresses = known.get(line) ?? findAddresses(line);
+  known.set(line, addresses);
+  return addresses;
+}
+
+function findAddresses(line: Node): Address[] {
+  const pieces = line.children.map((node) => {
+    const isTaken = node.marks.some(({ type }) =>
+      ["a", "code", "span", "unlinked"].includes(type.name),
+    );
+    return node.isText && !isTaken ? node.text : " ".repeat(node.nodeSize);
+  });
+  const addresses: Address[] = [];
+  for (const { index, 0: word } of pieces.join("").matchAll(/\S+/g)) {
+    if (!MAY_HAVE_ADDRESS.test(word)) continue;
+    let end = 0;
+    for (const { label, url } of parseInline(word).flatMap(linksWithin)) {
+      const start = word.indexOf(label, end);
+      if (start < 0 || !url.endsWith(label) || !MAY_HAVE_ADDRESS.test(label)) continue;
+      end = start + label.length;
+      addresses.push({ from: index + start, to: index + end, url });
+    }
+  }
+  return addresses;
+}
+
+function linksWithin(node: Syntax): { label: string; url: string }[] {
+  const isLink = typeof node !== "string" && node.kind === "a";
+  return isLink ? [{ label: textIn(node), url: node.url }] : childrenOf(node).flatMap(linksWithin);
+}
+
+export function withAddressMarks(line: Node): Node {
+  const change = new Transform(line);
+  for (const { from, to, url } of addressesIn(line))
+    change.addMark(from, to, marks.a.create({ url }));
+  return change.doc;
+}
+
+/** Keeps addresses without a link's mark from becoming links. */
+export function withUnlinkedAddresses(line: Node): Node {
+  const change = new Transform(line);
+  for (const { from, to } of addressesIn(line)) change.addMark(from, to, marks.unlinked.create());
+  return change.docChanged ? withUnlinkedAddresses(change.doc) : line;
+}
+
+export function mapLines(node: Node, change: (line: Node) => Node): Node {
+  if (node.type === nodes.line) return change(node);
+  if (node.isLeaf) return node;
+  return node.copy(Fragment.from(node.children.map((child) => mapLines(child, change))));
+}
+
+/** Removes the marks that `withAddressMarks` would bring back. */
+export function withoutAddressMarks(line: Node): Node {
+  const change = new Transform(line);
+  const bare = new Transform(line).removeMark(0, line.content.size, marks.a).doc;
+  for (const { from, to, url } of addressesIn(bare))
+    change.removeMark(from, to, marks.a.create({ url }));
+  return withAddressMarks(change.doc).eq(withAddressMarks(line)) ? change.doc : line;
+}

@@ -1,0 +1,114 @@
+// Typed Markdown that begins a list, a quotation, a heading, code, a divider or a table.
+import { isCodeOpen, parse, type Syntax, textIn } from "@parley/protocol/text";
+import type { InputRule } from "prosemirror-inputrules";
+import type { Attrs, Node, NodeType, ResolvedPos } from "prosemirror-model";
+import { type Command, Selection, type Transaction } from "prosemirror-state";
+import { findWrapping } from "prosemirror-transform";
+import { isLiteralCommand, typingRule } from "./inline-rules.ts";
+import { marks, nodes, schema } from "./schema.ts";
+import { toBlocks } from "./to-document.ts";
+
+const kindOf = (node?: Syntax) => (typeof node === "object" ? node.kind : undefined);
+
+export const BLOCK_RULES: readonly InputRule[] = [
+  typingRule(/^ {0,3}[-*] $/, (tr, [marker]) => wrapLine(tr, marker, nodes.ul)),
+  typingRule(/^ {0,3}(0|[1-9]\d{0,2})\. $/, (tr, [marker, number]) =>
+    wrapLine(tr, marker, nodes.ol, { start: Number(number) }),
+  ),
+  typingRule(/^> $/, (tr, [marker]) => wrapLine(tr, marker, nodes.blockquote)),
+  typingRule(
+    /^>\S\S$/u,
+    (tr, [typed]) =>
+      kindOf(parse(typed)[0]) === "blockquote" && wrapLine(tr, ">", nodes.blockquote),
+  ),
+  typingRule(/^\[([ xX])\] $/, (tr, [, box]) => {
+    const { $head } = tr.selection;
+    if (!isFirstLineOf(nodes.li, $head)) return false;
+    tr.delete($head.start(), $head.pos).setNodeAttribute($head.before(-1), "isDone", box !== " ");
+    return true;
+  }),
+  typingRule(/^(#{1,6} )\S$/u, (tr, [typed, marker = ""]) => {
+    const { $head } = tr.selection;
+    const isScript = tr.doc.child(0).textContent.startsWith("#!");
+    if (isScript || parse(typed).map(textIn).join("") === typed) return false;
+    tr.addMark($head.start(), $head.end(), marks.strong.create());
+    tr.delete($head.start(), $head.start() + marker.length);
+    return true;
+  }),
+  typingRule(/\n?```$/, (tr, [fence]) => leaveCode(tr, fence.length), { inCode: "only" }),
+];
+
+export function isFirstLineOf(type: NodeType, $at: ResolvedPos): boolean {
+  return $at.parent.type === nodes.line && $at.node(-1).type === type && $at.index(-1) === 0;
+}
+
+function wrapLine(tr: Transaction, marker: string, type: NodeType, attrs?: Attrs): boolean {
+  const start = tr.selection.$head.start();
+  const { $head } = tr.delete(start, start + marker.length).selection;
+  // Whoever knows Markdown types the marker again, though the new line has one already.
+  if (isFirstLineOf(nodes.li, $head) && $head.node(-2).type === type) {
+    const list = $head.node(-2);
+    const isCounted = !attrs || [1, list.attrs.start + $head.index(-2)].includes(attrs.start);
+    if (!isCounted) tr.setNodeAttribute($head.before(-1), "value", attrs.start);
+    return $head.index(-2) > 0;
+  }
+  if ($head.node(-1).type === type && $head.index(-1) > 0) return true;
+  const range = $head.blockRange();
+  const wrapping = range && findWrapping(range, type, attrs);
+  if (!wrapping) return false;
+  joinLists(tr.wrap(range, wrapping));
+  return true;
+}
+
+/** Lists that touch are one list, with one count. */
+export function joinLists(tr: Transaction): void {
+  const seams: number[] = [];
+  tr.doc.descendants(({ type, attrs, isTextblock }, at, parent, index) => {
+    const before = parent?.maybeChild(index - 1);
+    const isList = type === nodes.ul || type === nodes.ol;
+    if (isList && before?.type === type && before.attrs.type === attrs.type) seams.push(at);
+    return !isTextblock;
+  });
+  for (const at of seams.reverse()) tr.join(at);
+}
+
+/** From the end of a block of code to a new line below. Its last `count` characters go. */
+export function leaveCode(tr: Transaction, count: number): boolean {
+  const { $head } = tr.selection;
+  if ($head.pos < $head.end()) return false;
+  tr.insert($head.after(), nodes.line.create());
+  tr.setSelection(Selection.near(tr.doc.resolve($head.after())));
+  tr.delete($head.pos - count, $head.pos);
+  return true;
+}
+
+/** For a line break. Only then is a fence, a divider or the head of a table complete. */
+export const finishTypedBlock: Command = ({ selection: { $head, empty }, doc, tr }, dispatch) => {
+  const { parent } = $head;
+  if (!empty || parent.type !== nodes.line || $head.pos < $head.end()) return false;
+  if (isLiteralCommand(`${doc.child(0).textContent}\n`)) return false;
+  const index = $head.index(-1);
+  const above = $head.node(-1).maybeChild(index - 1);
+  const block = readTypedBlock(parent.textContent, above);
+  if (block === undefined) return false;
+  const head = block.type === nodes.table ? above : null;
+  if (!$head.node(-1).canReplaceWith(head ? index - 1 : index, index + 1, block.type)) return false;
+  const from = $head.before() - (head?.nodeSize ?? 0);
+  tr.replaceWith(from, $head.after(), block.isTextblock ? block : [block, nodes.line.create()]);
+  const cursor = from + 1 + (block.firstChild?.nodeSize ?? 0);
+  dispatch?.(tr.setSelection(Selection.near(tr.doc.resolve(cursor))).scrollIntoView());
+  return true;
+};
+
+function readTypedBlock(line: string, above: Node | null): Node | undefined {
+  if (isCodeOpen(line)) {
+    // The parser knows whether a word after the fence is a language, but takes no empty code.
+    const [code] = toBlocks(parse(`${line}\nx`));
+    const text = code?.textContent.slice(0, -1);
+    return nodes.pre.create(code?.attrs, text ? schema.text(text) : null);
+  }
+  if (line === "---" && above) return nodes.hr.create();
+  if (above?.type !== nodes.line || !/^[-|: ]+$/.test(line)) return undefined;
+  const [table] = toBlocks(parse(`${above.textContent}\n${line}\n| |`));
+  return table?.type === nodes.table ? table : undefined;
+}

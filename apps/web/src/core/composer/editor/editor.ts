@@ -1,0 +1,254 @@
+// The editor in a browser: ProseMirror's view, and the message that its document stands for.
+import { type MessageText, parse, textIn } from "@parley/protocol/text";
+import { closeHistory, redo, undo } from "prosemirror-history";
+import type { Node, Slice } from "prosemirror-model";
+import {
+  AllSelection,
+  type Command,
+  type EditorState,
+  Selection,
+  type Transaction,
+} from "prosemirror-state";
+import { Transform } from "prosemirror-transform";
+import { type EditorProps, EditorView } from "prosemirror-view";
+import { locale } from "../../../text/locale.ts";
+import { retryImport } from "../../../ui/retry-import.ts";
+import { finishTypedBlock } from "./block-rules.ts";
+import { removeStart, replaceDocument } from "./changes.ts";
+import type { FindLabel } from "./chips.ts";
+import { decorationsOf } from "./decorations.ts";
+import { insertPlainText } from "./insert.ts";
+import { nodes } from "./schema.ts";
+import { createState } from "./state.ts";
+import { toDocument } from "./to-document.ts";
+import { toMessage } from "./to-message.ts";
+
+export interface EditorOptions {
+  readonly onText: (text: MessageText) => void;
+  readonly isReadOnly: () => boolean;
+  readonly findLabel: FindLabel;
+}
+
+/** The field fires it after each change of its document, its selection or its formats. */
+export const EDITOR_UPDATE = "editorupdate";
+
+export const importTables = () => retryImport(() => import("./on-demand/tables.ts"));
+
+/** What was last copied from any editor of this page. It is pasted as it was, with its chips. */
+let copied: { readonly text: string; readonly slice: Slice } | undefined;
+
+export function findOwnCopy(text: string, html: string): Slice | undefined {
+  const isOwn = html.includes("data-pm-slice") && copied?.text === text.replaceAll("\r", "");
+  return isOwn ? copied?.slice : undefined;
+}
+
+export class Editor {
+  readonly view: EditorView;
+  text: MessageText;
+  readonly #options: EditorOptions;
+  /** While the document is as it was opened, so is its text, to the letter. */
+  #opened: { readonly doc: Node; readonly text: MessageText };
+  /** The messages at the document's start that are being sent, in their order. */
+  #held: Node[] = [];
+  #hasAskedForTables = false;
+
+  constructor(mount: HTMLElement, text: MessageText, options: EditorOptions) {
+    this.#options = options;
+    const state = this.#createState(text);
+    this.text = text;
+    this.#opened = { doc: state.doc, text };
+    this.view = new EditorView(
+      { mount },
+      {
+        ...PROPS,
+        state,
+        dispatchTransaction: (tr) => this.#apply(tr),
+        handleDOMEvents: { ...EVENTS, beforeinput: (_, event) => this.#onBeforeInput(event) },
+      },
+    );
+    this.#loadTables();
+  }
+
+  /** With the present selection, of which the browser may tell only after the next key. */
+  readState(): EditorState {
+    if (this.view.hasFocus()) document.dispatchEvent(new Event("selectionchange"));
+    return this.view.state;
+  }
+
+  /** As one step to undo. */
+  run(command: Command): boolean {
+    const { view } = this;
+    if (view.isDestroyed) return false;
+    const isDone = command(this.readState(), (tr) =>
+      view.dispatch(closeHistory(tr).scrollIntoView()),
+    );
+    view.dispatch(closeHistory(view.state.tr));
+    view.focus();
+    return isDone;
+  }
+
+  change(make: (state: EditorState) => Transaction): boolean {
+    return this.run((state, dispatch) => {
+      dispatch?.(make(state));
+      return true;
+    });
+  }
+
+  /** Puts the cursor where something was dropped. */
+  moveCursorTo(left: number, top: number): void {
+    const { tr, doc, selection } = this.view.state;
+    const at = this.view.posAtCoords({ left, top })?.pos ?? selection.head;
+    this.view.dispatch(tr.setSelection(Selection.near(doc.resolve(at))));
+  }
+
+  /** Takes over a text that was not typed here. */
+  show(text: MessageText): void {
+    if (text.body === this.text.body && !text.exact === !this.text.exact) return;
+    const tr = replaceDocument(this.readState().tr, this.#createState(text).doc);
+    const state = this.view.state.apply(tr.setMeta("addToHistory", false));
+    this.text = text;
+    this.#opened = { doc: state.doc, text };
+    this.#update(state);
+  }
+
+  /** Whether Enter belongs to a block of code, or begins one. */
+  isInCodeBlock(): boolean {
+    const state = this.readState();
+    const { type, textContent } = state.selection.$from.parent;
+    return type === nodes.pre || (textContent.includes("```") && finishTypedBlock(state));
+  }
+
+  get isSending(): boolean {
+    return this.#held.length > 0;
+  }
+
+  /** The message that Enter ends: all that follows those that are held already. */
+  hold(): MessageText {
+    const rest = this.#withoutHeld() ?? toDocument({ body: "" });
+    const text = this.isSending ? toMessage(rest) : this.text;
+    if (!this.isSending || text.body !== "") this.#held.push(rest);
+    return text;
+  }
+
+  /** Removes the first held message, unless it has been changed since. */
+  removeHeld(): boolean {
+    const sent = this.#held.shift();
+    const { tr } = this.readState();
+    if (sent === undefined || !removeStart(tr, sent)) return false;
+    if (tr.doc.textContent === "") tr.setSelection(Selection.atEnd(tr.doc));
+    this.view.dispatch(tr.setMeta("addToHistory", false));
+    return true;
+  }
+
+  release(): void {
+    this.#held = [];
+  }
+
+  #withoutHeld(): Node | undefined {
+    const rest = new Transform(this.view.state.doc);
+    return this.#held.every((one) => removeStart(rest, one)) ? rest.doc : undefined;
+  }
+
+  #createState(text: MessageText): EditorState {
+    // A held message must stay as it is, to be found again.
+    const findLabel = (word: string) =>
+      this.isSending ? undefined : this.#options.findLabel(word);
+    return createState(toDocument(text), findLabel);
+  }
+
+  #apply(tr: Transaction): void {
+    const before = this.view.state;
+    // A field that is not editable would lose the focus, so the change is taken back instead.
+    const state = tr.docChanged && this.#options.isReadOnly() ? before : before.apply(tr);
+    this.#update(state);
+    if (state.doc === before.doc) return;
+    this.text = state.doc.eq(this.#opened.doc) ? this.#opened.text : toMessage(state.doc);
+    this.#options.onText(this.text);
+    this.view.dom.dispatchEvent(new Event("input", { bubbles: true }));
+  }
+
+  #update(state: EditorState): void {
+    this.view.updateState(state);
+    this.view.dom.dispatchEvent(new Event(EDITOR_UPDATE));
+    this.#loadTables();
+  }
+
+  #loadTables(): void {
+    const { view } = this;
+    if (this.#hasAskedForTables || view.dom.querySelector("table") === null) return;
+    this.#hasAskedForTables = true;
+    void importTables().then(({ TABLE_PLUGINS }) => {
+      const plugins = [...TABLE_PLUGINS, ...view.state.plugins];
+      if (!view.isDestroyed) view.updateState(view.state.reconfigure({ plugins }));
+    });
+  }
+
+  #onBeforeInput(event: InputEvent): boolean {
+    const { view } = this;
+    const { inputType, data } = event;
+    if (!event.cancelable) return false;
+    // From the browser's menu, or from shaking a phone.
+    if (inputType.startsWith("history")) this.run(inputType === "historyUndo" ? undo : redo);
+    else if (inputType !== "insertText" || !data) return false;
+    else {
+      const isNext = this.#beginNextMessage();
+      if (!isNext && !isWholeText(data, this.readState())) return false;
+      view.dispatch(insertPlainText(view.state, data).scrollIntoView());
+    }
+    event.preventDefault();
+    return true;
+  }
+
+  /** What is typed right after Enter must not continue the word or list that is being sent. */
+  #beginNextMessage(): boolean {
+    if (!this.isSending) return false;
+    const { tr, doc, selection } = this.readState();
+    const heldSize = this.#held.reduce((size, one) => size + one.content.size, 0);
+    if (!selection.eq(Selection.atEnd(doc)) || doc.content.size !== heldSize) return false;
+    tr.insert(heldSize, nodes.line.create());
+    this.view.dispatch(tr.setSelection(Selection.atEnd(tr.doc)));
+    return true;
+  }
+}
+
+/** Dictation and a touch keyboard's clipboard insert a text at once. A plain word is only typed. */
+function isWholeText(text: string, { selection }: EditorState): boolean {
+  if (!selection.empty || text.includes("\n")) return true;
+  return text.trim().length > 1 && parse(text).map(textIn).join("") !== text;
+}
+
+const PROPS: EditorProps = {
+  attributes: ({ doc }) => ({
+    "data-empty": `${doc.content.size === 2 && doc.child(0).type === nodes.line}`,
+  }),
+  decorations: ({ doc }) => decorationsOf(doc, locale.direction),
+  // "Select all" from the browser's menu.
+  createSelectionBetween: (_, { pos: anchor, doc }, { pos: head }) =>
+    anchor === 0 && head === doc.content.size ? new AllSelection(doc) : null,
+  clipboardTextSerializer(slice) {
+    copied = { text: slice.content.textBetween(0, slice.content.size, "\n"), slice };
+    return copied.text;
+  },
+};
+
+const EVENTS: EditorProps["handleDOMEvents"] = {
+  // The page has its own use for Escape, and takes files itself.
+  keydown: (_, { key, isComposing }) => key === "Escape" || isComposing,
+  drop: (_, { dataTransfer }) => dataTransfer?.types.includes("Files"),
+  // Browsers put the cursor at the start. The view would move it back only 20 ms later.
+  focus(view) {
+    const { anchorNode, anchorOffset = 0, isCollapsed } = getSelection() ?? {};
+    const isInside = anchorNode && view.dom.contains(anchorNode);
+    const start = Selection.atStart(view.state.doc).from;
+    if (!isInside || (isCollapsed && view.posAtDOM(anchorNode, anchorOffset) <= start))
+      view.focus();
+  },
+  // A task's box is all of its item that no line covers.
+  mousedown(view, event) {
+    const item = event.target;
+    if (!(item instanceof Element && item.matches(".task-open, .task-done"))) return;
+    event.preventDefault();
+    const at = view.posAtDOM(item, 0) - 1;
+    view.dispatch(view.state.tr.setNodeAttribute(at, "isDone", item.matches(".task-open")));
+  },
+};

@@ -1,0 +1,106 @@
+// From the editor's document to a message.
+import { type MessageText, type Syntax, write } from "@parley/protocol/text";
+import type { Node } from "prosemirror-model";
+import { withAddressMarks } from "./addresses.ts";
+import { marks, nodes } from "./schema.ts";
+
+export function toMessage(doc: Node): MessageText {
+  // An empty list is nothing to send.
+  if (doc.children.every((block) => block.textContent.trim() === "")) return { body: "" };
+  const text = write(toTree(doc));
+  // A draft keeps the new lines that its author has begun.
+  const last = doc.children.findLastIndex((block) => !isBlank(block));
+  const begun = doc.child(last).type === nodes.line ? doc.childCount - 1 - last : 0;
+  return { ...text, body: text.body + "\n".repeat(begun) };
+}
+
+export function isBlank(block: Node | undefined): boolean {
+  return (
+    block?.type === nodes.line && block.children.every((node) => /^[ \t]*$/.test(node.textContent))
+  );
+}
+
+/** The children of `parent`, with the lines of each paragraph together. */
+export function groupLines(parent: Node): [Node, ...Node[]][] {
+  const groups: [Node, ...Node[]][] = [];
+  let wasWritten = false;
+  for (const block of parent.children) {
+    const isWritten = block.type === nodes.line && !isBlank(block);
+    if (isWritten && wasWritten) groups.at(-1)?.push(block);
+    else groups.push([block]);
+    wasWritten = isWritten;
+  }
+  return groups;
+}
+
+export function toTree(parent: Node): Syntax[] {
+  return groupLines(parent)
+    .filter(([first], at, groups) => !isBlank(first) || isBlank(groups[at - 1]?.[0]))
+    .map(toSyntax);
+}
+
+/** `group` is one of `groupLines`. */
+export function toSyntax(group: readonly [Node, ...Node[]]): Syntax {
+  const [block] = group;
+  const kind = block.type.name;
+  switch (kind) {
+    case "line":
+      return { kind: "p", children: isBlank(block) ? [] : joinLines(group) };
+    case "pre":
+      return { kind, language: block.attrs.language, children: [block.textContent] };
+    case "ul":
+      return { kind, children: toItems(block) };
+    case "ol":
+      return { kind, numbering: block.attrs.type ?? undefined, children: toItems(block) };
+    case "td":
+    case "th":
+      return { kind, children: joinLines(block.children) };
+    default:
+      return { kind, children: toTree(block) } as Syntax;
+  }
+}
+
+/** `write` numbers those without a value. */
+function toItems(list: Node): Syntax[] {
+  return list.children.map((item, at) => ({
+    kind: "li",
+    value: item.attrs.value ?? (at === 0 ? list.attrs.start : undefined),
+    isDone: item.attrs.isDone ?? undefined,
+    children: toTree(item),
+  }));
+}
+
+function joinLines(lines: readonly Node[]): Syntax[] {
+  return lines.flatMap((line) => ["\n", ...toInline(line)]).slice(1);
+}
+
+/** Nobody sees that a space at a phrase's edge is bold, and only an exact message could say it. */
+function trimEmphasis(node: Node, at: number, all: readonly Node[]): Node[] {
+  const { text } = node;
+  if (!text || marks.code.isInSet(node.marks) || marks.a.isInSet(node.marks)) return [node];
+  const sharedWith = (other?: Node) =>
+    node.marks.filter((mark) => mark.isInSet(other?.marks ?? []));
+  const end = text.trimEnd().length;
+  const start = Math.min(end, text.length - text.trimStart().length);
+  return [
+    start > 0 ? node.cut(0, start).mark(sharedWith(all[at - 1])) : [],
+    start < end ? node.cut(start, end) : [],
+    end < text.length ? node.cut(end).mark(sharedWith(all[at + 1])) : [],
+  ].flat();
+}
+
+/** A key changes one line, and the others stay the same objects. */
+const known = new WeakMap<Node, Syntax[]>();
+
+function toInline(line: Node): Syntax[] {
+  const wrap = (node: Node) =>
+    marks.unlinked
+      .removeFromSet(node.marks)
+      .reduceRight<Syntax>(
+        (inner, { type, attrs }) => ({ kind: type.name, ...attrs, children: [inner] }) as Syntax,
+        node.textContent,
+      );
+  const inline = known.get(line) ?? withAddressMarks(line).children.flatMap(trimEmphasis).map(wrap);
+  known.set(line, inline);
+  return inline;
+}
