@@ -16,9 +16,12 @@ const NOT_A_WORD = /[@＠].|:\/\/|^\P{L}?(?:#|www\.)|^:[\w+-]+:/iu;
 export function directionOf(nodes: readonly Syntax[]): "ltr" | "rtl" | undefined {
   let first = 0;
   let lead = 0;
-  for (const word of nodes.map(textWithoutCode).join("").split(/\s+/)) {
+  const text = nodes.map(textWithoutCode).join("");
+  const isAllLeftToRight = !RIGHT_TO_LEFT.test(text);
+  for (const [word] of text.matchAll(/\S+/g)) {
     const [letter] = /\p{L}/u.exec(word) ?? [];
     if (letter === undefined || NOT_A_WORD.test(word)) continue;
+    if (isAllLeftToRight) return "ltr";
     const vote = RIGHT_TO_LEFT.test(letter) ? -1 : 1;
     first ||= vote;
     lead += vote;

@@ -33,6 +33,9 @@ const EMPHASES: readonly Emphasis[] = ["strong", "del", "em"];
 /** Each line of a label repeats the address, so further lines are only text (P11). */
 const LINK_LINES_MAX = 16;
 
+/** Most texts have no line end and nothing to clean. The editor writes its draft at each key. */
+const NEEDS_CARE = /[\0\n-\r\u0085\u2028\u2029\ud800-\udfff]/;
+
 /** With line feeds as its only line ends, and without what no message can hold. */
 export function cleanText(text: string): string {
   return text
@@ -73,6 +76,10 @@ export function toRuns(nodes: readonly Syntax[]): Run[][] {
       if (markers !== "") line.push({ text: markers, style: {} });
       isAtBlockEdge = false;
       markers = "";
+      if (style.url === undefined && !NEEDS_CARE.test(node)) {
+        line.push({ text: node, style });
+        continue;
+      }
       for (const [at, text] of cleanText(node).split("\n").entries()) {
         if (at > 0) beginLine();
         const isUnlinked = style.url !== undefined && lines.length - linkStart >= LINK_LINES_MAX;
@@ -125,11 +132,17 @@ function nest(runs: readonly Run[], outer: Style): Syntax[] {
     return url !== outer.url && url !== undefined && url === runs[end - 1]?.style.url;
   };
   for (let run = runs[0]; run !== undefined; run = runs[at]) {
-    const { url, code, span } = run.style;
+    const { url, code, span, strong, em, del } = run.style;
+    const hasSameEmphasis = strong === outer.strong && em === outer.em && del === outer.del;
+    if (hasSameEmphasis && url === outer.url && !code && !span) {
+      nodes.push(run.text);
+      at += 1;
+      continue;
+    }
     let widest: Emphasis | undefined;
     let end = at;
     for (const kind of EMPHASES) {
-      let reach = outer[kind] ? at : endOf((style) => style[kind]);
+      let reach = outer[kind] || !run.style[kind] ? at : endOf((style) => style[kind]);
       // A link stays whole.
       while (reach > at && isInLink(reach)) reach -= 1;
       if (reach > end) widest = kind;

@@ -2,6 +2,7 @@ import { flushSync } from "react-dom";
 import { useAuthor, useChat } from "../../ui/chat-context.ts";
 import { plainName } from "../../ui/format.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
+import { directionOfExcerpt } from "../../ui/markdown/markdown.tsx";
 import { Summary } from "../../ui/markdown/summary.tsx";
 import { Alert, QuietButton, Status } from "../../ui/parts.tsx";
 import { useQuoted } from "../../ui/quoted.ts";
@@ -58,7 +59,7 @@ function Replying({
         ? rich("composer.answering", {
             author,
             excerpt: (
-              <bdi>
+              <bdi dir={directionOfExcerpt(message)}>
                 <Summary message={message} />
               </bdi>
             ),

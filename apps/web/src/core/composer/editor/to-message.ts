@@ -71,13 +71,16 @@ function toItems(list: Node): Syntax[] {
 }
 
 function joinLines(lines: readonly Node[]): Syntax[] {
-  return lines.flatMap((line) => ["\n", ...toInline(line)]).slice(1);
+  const inline: Syntax[] = [];
+  for (const line of lines) inline.push("\n", ...toInline(line));
+  return inline.slice(1);
 }
 
 /** Nobody sees that a space at a phrase's edge is bold, and only an exact message could say it. */
 function trimEmphasis(node: Node, at: number, all: readonly Node[]): Node[] {
   const { text } = node;
-  if (!text || marks.code.isInSet(node.marks) || marks.a.isInSet(node.marks)) return [node];
+  if (!text || node.marks.length === 0) return [node];
+  if (marks.code.isInSet(node.marks) || marks.a.isInSet(node.marks)) return [node];
   const sharedWith = (other?: Node) =>
     node.marks.filter((mark) => mark.isInSet(other?.marks ?? []));
   const end = text.trimEnd().length;
