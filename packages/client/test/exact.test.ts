@@ -74,3 +74,32 @@ test.each([
     expect(node(1).session.requests).toMatchObject(asked);
   },
 );
+
+test("before the upgrade, no other tab is asked to send it, also at a retry", async () => {
+  const told: string[] = [];
+  const announce = ({ kind }: { kind: string }) => void told.push(kind);
+  const outboxPeers = { join() {}, announce, claim() {}, leave() {} };
+  const { client, clock } = await worldOf(SINCE_0_4_0, { outboxPeers });
+  await clock.advance(10);
+  const { clientMessageId } = client.enqueue(1, EXACT);
+  await clock.advance(10);
+  await client.retryFailed(clientMessageId);
+  expect(told).toEqual(["failed", "failed"]);
+  expect(client.outbox()).toMatchObject([{ failure: { reason: "NOT_YET_SUPPORTED" } }]);
+});
+
+test("a tab that repeats an earlier sender's message restores its flag", async () => {
+  const join = (tab: OutboxPeerEvents) => tab.onLead();
+  const outboxPeers = { join, announce() {}, claim() {}, leave() {} };
+  const { client, clock, node } = await worldOf(SINCE_0_5_0, { outboxPeers });
+  const edits: unknown[] = [];
+  node(1).onRequest = (session, request) => {
+    if (request.op.$case === "edit") edits.push(request.op.value);
+    if (request.op.$case !== "send") return;
+    const value = { message: messageAt(5, request.op.value), replicas: 1 };
+    session.reply(request, { $case: "send", value });
+  };
+  client.enqueue(1, EXACT);
+  await clock.advance(20);
+  expect(edits).toMatchObject([EXACT]);
+});

@@ -3,6 +3,7 @@
 import type { Account, Event, Message } from "@parley/protocol";
 import { type DBSchema, deleteDB, type IDBPDatabase, type IDBPTransaction, openDB } from "idb";
 import { COMPLETE, completed } from "../releases/0.1.0/partial-cache.ts";
+import { isCachedWithoutFlag } from "../releases/0.4.0.ts";
 import {
   afterEvent,
   type CacheContents,
@@ -172,6 +173,10 @@ export class IndexedDbCache implements ChatCacheStore {
     });
   }
 
+  mayLackFlag(message: Message): boolean {
+    return isCachedWithoutFlag(message);
+  }
+
   async wipe(): Promise<void> {
     void this.close();
     await guarded(() => deleteDB(this.#name));
@@ -228,9 +233,14 @@ async function putMessages(
   // One read, then all writes at once: each wait takes longer than a write.
   const keys = IDBKeyRange.bound([id, page[0]?.seq ?? 0], [id, page.at(-1)?.seq ?? 0]);
   const known = new Map((await messages.getAll(keys)).map((message) => [message.seq, message]));
-  const isNewer = ({ seq, revision }: Message) => revision > (known.get(seq)?.revision ?? -1);
+  const isNewer = ({ seq, revision }: Message) => {
+    const stored = known.get(seq);
+    if (stored === undefined || revision > stored.revision) return true;
+    return revision === stored.revision && isCachedWithoutFlag(stored);
+  };
   const newer = page.filter((message) => (mayAdd || known.has(message.seq)) && isNewer(message));
-  await Promise.all(newer.map((message) => messages.put(message, [id, message.seq])));
+  // The key `exact` tells these rows from those of older pages.
+  await Promise.all(newer.map((one) => messages.put({ ...one, exact: one.exact }, [id, one.seq])));
   const growth = newer.reduce((sum, one) => sum + sizeOf(one) - sizeOf(known.get(one.seq)), 0);
   return { ...row, bytes: row.bytes + growth };
 }

@@ -243,6 +243,8 @@ export class Outbox {
   committed(entry: Entry, result: SendResult): void {
     const { seq, revision } = result.message;
     this.#needs.cluster.observe(revision);
+    // An earlier sender may have stored it.
+    this.sharing.restoreFlag(entry.item, result.message);
     if (entry.item.withdrawal === undefined) this.#drop(entry);
     else {
       this.replace(entry, { ...entry.item, withdrawal: { seq, requestId: "" } });
@@ -363,6 +365,13 @@ export class Outbox {
     const { clientMessageId, roomId } = entry.item;
     entry.state = "ready";
     entry.lasts = this.store.lasts?.(clientMessageId) ?? true;
+    const refusal = this.sharing.refusalOf(entry.item);
+    if (refusal !== undefined) {
+      this.report({ kind: "queued", item: entry.item }, entry);
+      if (entry.isCancelled) this.remove(entry);
+      else this.fail(entry, refusal);
+      return;
+    }
     this.publish({ kind: "queued", item: entry.item }, entry);
     if (entry.isCancelled) this.cancellations.cancel(clientMessageId);
     this.window.wake(roomId);

@@ -9,7 +9,7 @@ import {
 } from "@parley/protocol";
 import type { ClusterTracker } from "../connection/cluster-tracker.ts";
 import type { Clock, OutboxItem } from "../ports.ts";
-import { editForLostFlag } from "../releases/0.4.0.ts";
+import { editForLostFlag, refusalBeforeSharing } from "../releases/0.4.0.ts";
 import type { Calls } from "../requests/calls.ts";
 import { TIMING } from "../timing.ts";
 import { Alarm } from "../waiting.ts";
@@ -59,7 +59,7 @@ function failedChange(item: OutboxItem): OutboxChange {
 export interface SharingNeeds {
   readonly clock: Clock;
   readonly calls: Pick<Calls, "call">;
-  readonly cluster: Pick<ClusterTracker, "view" | "observe">;
+  readonly cluster: Pick<ClusterTracker, "view" | "observe" | "seenStateVersion">;
 }
 
 /** Replays the other clients' changes in this outbox, so it uses nearly all of it. */
@@ -158,9 +158,17 @@ export class Sharing {
     this.watchSender();
   }
 
+  /** Why another client must not be asked to send this. */
+  refusalOf(item: OutboxItem): ParleyError | undefined {
+    const { view, seenStateVersion } = this.#needs.cluster;
+    return this.leads || !view?.hasQuorum
+      ? undefined
+      : refusalBeforeSharing(item, seenStateVersion);
+  }
+
   /** If several tabs try it, the first one wins. */
-  #restoreFlag(item: OutboxItem, sent: Message): void {
-    const edit = editForLostFlag(item, sent);
+  restoreFlag(item: OutboxItem, sent: Message): void {
+    const edit = this.peers && editForLostFlag(item, sent);
     if (edit !== undefined) this.#needs.calls.call("edit", edit).catch(() => {});
   }
 
@@ -183,7 +191,7 @@ export class Sharing {
         break;
       case "committed":
         this.#needs.cluster.observe(news.result.message.revision);
-        this.#restoreFlag(item, news.result.message);
+        this.restoreFlag(item, news.result.message);
         if (entry !== undefined && awaitsDeletion(item)) outbox.replace(entry, item);
         else if (entry !== undefined) outbox.forget(entry);
         outbox.report(news, entry);

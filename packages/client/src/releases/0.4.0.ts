@@ -21,6 +21,18 @@ export function refusalBeforeUpgrade(
   if (!texts.some(hasNewerForm)) return undefined;
   // A node that is cut off may have missed the upgrade, so the request waits.
   if (!hasQuorum) return new ParleyError("NO_QUORUM", "can't reach a majority");
+  return notYetSupported();
+}
+
+/** A tab of 0.4.0 would send this without asking, and no edit could restore it yet. */
+export function refusalBeforeSharing(
+  item: OutboxItem,
+  stateVersion: number,
+): ParleyError | undefined {
+  return stateVersion < SINCE_0_5_0 && hasNewerForm(item) ? notYetSupported() : undefined;
+}
+
+function notYetSupported(): ParleyError {
   const message = "This formatting works once all servers have been upgraded.";
   return new ParleyError("NOT_YET_SUPPORTED", message, { subject: "message" });
 }
@@ -34,4 +46,9 @@ function hasNewerForm(fields: object): boolean {
 export function editForLostFlag(item: OutboxItem, sent: Message): Partial<EditRequest> | undefined {
   if (!item.exact || sent.exact || item.withdrawal) return undefined;
   return { roomId: sent.roomId, seq: sent.seq, body: item.body, exact: true, expectedVersion: 0 };
+}
+
+/** A newer page caches each message with this key, also where its value is undefined. */
+export function isCachedWithoutFlag(message: Message): boolean {
+  return !Object.hasOwn(message, "exact");
 }

@@ -49,6 +49,8 @@ export interface ChatCacheStore extends RepairsPartialContents<CacheContents> {
   keep(page: HistoryPage): Promise<void>;
   /** Up to `limit` messages below `beforeSeq` without a gap, ascending; empty = not at hand. */
   messages(roomId: number, beforeSeq: number, limit: number): Promise<readonly Message[]>;
+  /** Whether an older page stored this result of `messages`, and may have dropped `exact`. */
+  mayLackFlag?(message: Message): boolean;
   /** Everything is forgotten: the account signed out. */
   wipe(): Promise<void>;
   close(): Promise<void>;

@@ -1,6 +1,6 @@
 // Keeps an application's rooms in step with the cluster, without gaps or repeats (P5). It starts
 // from the cache, resumes at its cursor, and reloads if that cursor is too old.
-import { type Event, type Message, ParleyError, type Room } from "@parley/protocol";
+import { type Event, type Message, ParleyError, type Room, SINCE_0_5_0 } from "@parley/protocol";
 import type { ParleyClient } from "../client.ts";
 import type { SubscriptionItem } from "../events/subscription.ts";
 import { platformClock } from "../platform.ts";
@@ -71,6 +71,8 @@ export class ChatSync implements EventFeed {
   #held: Event[] = [];
   #running: Promise<void> | undefined;
   #isReloading = false;
+  /** Cached pages that may lack flags, and were given out while no node could be asked. */
+  readonly #unchecked = new Map<string, () => Promise<HistoryResult>>();
 
   constructor(options: ChatSyncOptions) {
     this.#options = options;
@@ -100,7 +102,7 @@ export class ChatSync implements EventFeed {
     return this.#eventListeners.listen(listener);
   }
 
-  /** Called after a full reload. Reload the messages on display too. */
+  /** Called after a full reload, or a repair of the cache. Reload the messages on display too. */
   onReset(listener: () => void): () => void {
     return this.#resetListeners.listen(listener);
   }
@@ -124,7 +126,37 @@ export class ChatSync implements EventFeed {
     const stored = await this.#tryStore((store) => store.messages(roomId, before, limit));
     // Messages from an earlier membership may linger until the store has caught up.
     const cached = stored?.filter(({ seq }) => seq > hiddenUpToSeq) ?? [];
-    if (cached.length > 0) return { messages: cached, from: "cache" };
+    const load = () => this.#loadHistory(roomId, beforeSeq, limit);
+    if (cached.length === 0) return load();
+    const result: HistoryResult = { messages: cached, from: "cache" };
+    if (!cached.some((message) => this.#store?.mayLackFlag?.(message))) return result;
+    if (this.#canLoadFlags()) return load().catch(() => result);
+    this.#unchecked.set(`${roomId} ${before} ${limit}`, () =>
+      this.#loadHistory(roomId, before, limit),
+    );
+    return result;
+  }
+
+  #canLoadFlags(): boolean {
+    const { state, stateVersion } = this.#client;
+    return state.phase === "online" && state.hasQuorum && stateVersion >= SINCE_0_5_0;
+  }
+
+  /** If an exact message may be on display without its flag, the application has to reload. */
+  async #checkFlags(): Promise<void> {
+    if (this.#unchecked.size === 0 || !this.#canLoadFlags()) return;
+    const loads = [...this.#unchecked.values()];
+    this.#unchecked.clear();
+    for (const load of loads) {
+      const page = await load().catch(() => undefined);
+      if (this.#stopping.signal.aborted) return;
+      if (page?.messages.every(({ exact }) => !exact)) continue;
+      this.#tell(this.#resetListeners, undefined);
+      return;
+    }
+  }
+
+  async #loadHistory(roomId: number, beforeSeq: number, limit: number): Promise<HistoryResult> {
     const page = await this.#client.call("history", { roomId, beforeSeq, limit });
     const { messages, revision, stale } = page;
     if (!stale && isWithoutGap(messages)) {
@@ -135,6 +167,7 @@ export class ChatSync implements EventFeed {
   }
 
   async #run(): Promise<void> {
+    const stopChecking = this.#client.onState(() => void this.#checkFlags());
     try {
       if (this.#cursor === 0) await this.#reload(0);
       else if (this.#options.contents?.isPartial) await this.#complete();
@@ -152,6 +185,8 @@ export class ChatSync implements EventFeed {
     } catch (cause) {
       // Signed out, or closed: what there is stays as it is.
       if (!this.#stopping.signal.aborted && this.#client.state.signedIn) throw cause;
+    } finally {
+      stopChecking();
     }
   }
 

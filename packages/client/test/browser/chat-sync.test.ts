@@ -1,6 +1,6 @@
 // The cache over IndexedDB and what keeps it in step with the cluster.
 import "fake-indexeddb/auto";
-import { type Event, type Message, messageOf, Room } from "@parley/protocol";
+import { type Event, type Message, messageOf, Room, SINCE_0_5_0 } from "@parley/protocol";
 import { drain as settle, VirtualClock } from "@parley/sim";
 import { IDBFactory } from "fake-indexeddb";
 import fc from "fast-check";
@@ -652,6 +652,32 @@ test("a cache that an older page wrote to is completed once, and keeps its messa
   const third = await openPage(chatOf(24, [room(1)]));
   expect(third.sync.rooms.getSnapshot().rooms).toMatchObject([added]);
 });
+
+test.each([
+  { exact: true, isShownEarly: true, resets: 1 },
+  { exact: true, isShownEarly: false, resets: 0 },
+  { exact: undefined, isShownEarly: true, resets: 0 },
+])(
+  "a message that 0.4.0 has cached is loaded once more: %j",
+  async ({ exact, isShownEarly, resets }) => {
+    const chat = chatOf(20, [room(1)], [message(21, 1, { exact })]);
+    await send(await openPage(chat), [posted(21, 1)], 21);
+    const older = await openDB(`parley-cache:cluster:${ALICE.id}`);
+    const { exact: _, ...row } = message(21, 1);
+    await older.put("messages", row, [1, 1]);
+    older.close();
+    const page = await openPage({ ...chat, revision: 21 });
+    if (isShownEarly) expect((await page.sync.history(1)).from).toBe("cache");
+    page.serving().session.send({ cluster: { ...page.cluster.view(), stateVersion: SINCE_0_5_0 } });
+    await pass(page, 10);
+    expect(page.resets).toBe(resets);
+    for (const from of [isShownEarly ? "cache" : "node", "cache"]) {
+      const asked = watch(page.sync.history(1));
+      await pass(page, 10);
+      expect(asked.value).toMatchObject({ from, messages: [{ exact }] });
+    }
+  },
+);
 
 test("saved ids are read once the cluster has them, and a late answer undoes no event", async () => {
   const page = await openPage(chatOf(20, [room(1)]));
