@@ -38,6 +38,8 @@ test("a secret is the rest of its line", async () => {
   expect(await read("aws_secret_access_key = 'a'b")).toBe("'a'b");
   expect(await read('export AWS_SECRET_ACCESS_KEY="a #b" # rotated in May')).toBe("a #b");
   expect(await read("aws_secret_access_key = a # rotated in May")).toBe("a");
+  for (const quoted of ["“a’b”", "‘a’b’", "„a’b“ # rotated"])
+    expect(await read(`aws_secret_access_key = ${quoted}`)).toBe("a’b");
   const isKept = async (secret: string) =>
     (await read(`aws_secret_access_key = ${secret}`)) === secret;
   const secrets = fc.stringMatching(/^[!-~]{1,20}$/).filter((one) => !/^(["'`]).*\1$/.test(one));

@@ -38,7 +38,9 @@ export async function findCredentials(
 function settingsIn(text: string): NodeJS.Dict<string> {
   const lines = text.matchAll(/^[^\S\r\n]*(?:export +)?(aws_\w+)[ \t]*[=:](.*)/gim);
   const settings = [...lines].map(([, key = "", rest = ""]) => {
-    const quoted = /^(["'`])(.*?)\1(?:\s+#.*)?$/.exec(rest.trim())?.[2];
+    const quoted =
+      /^(["'`])(.*?)\1(?:\s+#.*)?$/.exec(rest.trim())?.[2] ??
+      /^[\u2018-\u201f](.*?)[\u2018-\u201f](?:\s+#.*)?$/.exec(rest.trim())?.[1];
     return [key.toUpperCase(), quoted ?? rest.trim().replace(/\s#.*/, "")];
   });
   return Object.fromEntries(settings);

@@ -11,7 +11,12 @@ import {
 import { formatAddress } from "@parley/platform/addresses";
 import { reasonOf } from "@parley/platform/errors";
 import { pathIn, strayWarning } from "@parley/platform/paths";
-import { decodeText, readLeniently } from "@parley/protocol/text-files";
+import {
+  decodeText,
+  readLeniently,
+  withPlainSigns,
+  withPlainSpaces,
+} from "@parley/protocol/text-files";
 import * as v from "valibot";
 import { restoreSpellings, settingsIn } from "./as-written.ts";
 import type { FilesConfig } from "./buckets.ts";
@@ -279,7 +284,8 @@ export interface ParseOptions {
  * Throws a ConfigError that lists what is wrong, with lines and columns.
  */
 export function parseConfig(file: string, text: string, options: ParseOptions = {}): ClusterConfig {
-  return readLeniently(text, (one) => parse(file, one, options));
+  // Releases have replaced the signs within values too, and a file must keep its meaning.
+  return readLeniently(text, (one) => parse(file, one, options), [withPlainSigns, withPlainSpaces]);
 }
 
 function checkedAgainstSchema(source: Source): ConfigFile {

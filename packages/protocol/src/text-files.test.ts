@@ -11,6 +11,7 @@ test.each(["", "\ufeff"])("UTF-8 and UTF-16 are read, beginning with %j", (mark)
 test.each([
   ['["“a”\u00a0b"]', "“a”\u00a0b"],
   ["[\u00a0“a”]", "a"],
+  ["[“Ann’s “best”, ever”]", "Ann’s “best”, ever"],
   ['```json\r\n["say “a”"]\r\n```', "say “a”"],
 ])("%j is cleaned only if it must be", (text, value) => {
   expect(readLeniently(text, JSON.parse)).toEqual([value]);

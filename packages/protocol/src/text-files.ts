@@ -12,7 +12,7 @@ export function decodeText(bytes: Uint8Array): string {
 }
 
 /** Undoes typographic spaces, and empties the lines of Markdown fences. Nothing else moves. */
-function withPlainSpaces(text: string): string {
+export function withPlainSpaces(text: string): string {
   return text.replace(/[\u00a0\u2000-\u200a\u202f\u3000]/g, " ").replace(/^```.*/gm, "");
 }
 
@@ -28,14 +28,38 @@ export function withPlainSigns(text: string): string {
     .replace(/[\u2018-\u201b]/g, "'");
 }
 
+const IN_PLAIN_QUOTES = /"(?:[^"\\]|\\.)*"?|'[^']*'?/;
+const IN_TYPOGRAPHIC_QUOTES =
+  /(?:[“”„]((?:[^“”„"]|“[^“”„"]*”)*)[“”]|[‘‚]([^‘‚']*?)[‘’])(?= *(?:[:,\]}#]|$))/;
+const QUOTED = `${IN_PLAIN_QUOTES.source}|${IN_TYPOGRAPHIC_QUOTES.source}`;
+/** A key or a value. Only within brackets does a comma end one that has no quotation marks. */
+const FLOW_SCALAR = new RegExp(String.raw`${QUOTED}|[^\s[\]{},:][^[\]{},:]*`, "g");
+const BLOCK_SCALAR = new RegExp(String.raw`${QUOTED}|[^\s:-](?:(?!: ).)*`, "g");
+
+/** As `withPlainSigns` for JSON or YAML, but quotation marks within a key or a value stay. */
+function withPlainDelimiters(text: string): string {
+  const spaced = withPlainSpaces(text);
+  const isJson = /^\s*[[{]/.test(spaced);
+  return spaced.replace(/.+/g, (line) => {
+    const scalars = isJson || /[:-] +[[{]/.test(line) ? FLOW_SCALAR : BLOCK_SCALAR;
+    return line.replace(scalars, (scalar: string, double?: string, single?: string) => {
+      if (double !== undefined) return `"${double}"`;
+      return single === undefined ? scalar : `'${single}'`;
+    });
+  });
+}
+
 /**
- * Reads the text as it is, so what is valid keeps its meaning. If `read` throws, it gets the text
- * with plain signs. Last it gets plain spaces alone, since quotation marks may belong to a value.
- * Throws the last error.
+ * Reads the text as it is, so what is valid keeps its meaning. While `read` throws, it gets the
+ * result of each cleaning in turn. Throws the last error.
  */
-export function readLeniently<Result>(text: string, read: (text: string) => Result): Result {
+export function readLeniently<Result>(
+  text: string,
+  read: (text: string) => Result,
+  cleanings = [withPlainDelimiters, withPlainSpaces, withPlainSigns],
+): Result {
   let failure: unknown;
-  for (const one of new Set([text, withPlainSigns(text), withPlainSpaces(text)])) {
+  for (const one of new Set([text, ...cleanings.map((clean) => clean(text))])) {
     try {
       return read(one);
     } catch (cause) {

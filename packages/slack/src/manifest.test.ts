@@ -97,3 +97,14 @@ test("a manifest survives a copy from a document or a chat", () => {
     expect(readManifest(text)).toEqual(readManifest(YAML));
   expect(readManifest(YAML.replace("Poll Bot", "“Poll”")).change.displayName).toBe("“Poll”");
 });
+
+test.each([
+  ["Ann’s “best” bot", "Ann’s “best” bot"],
+  ["Polls, “best”, ever", "Polls, “best”, ever"],
+  ["“Yes” or “No”", "“Yes” or “No”"],
+  ["“Ann’s bot”", "Ann’s bot"],
+  ["‘Ann’s bot’ # new", "Ann’s bot"],
+])("within a fence, the name %s is read as %s", (written, name) => {
+  const text = `\`\`\`yaml${YAML.replace("Poll Bot", written)}\`\`\``;
+  expect(readManifest(text).change.displayName).toBe(name);
+});

@@ -2,6 +2,7 @@
 
 import { UsageError } from "@parley/platform/usage-error";
 import { toCsvLine } from "@parley/protocol/text";
+import { withPlainSpaces } from "@parley/protocol/text-files";
 import { parse } from "csv-parse/sync";
 import { printable } from "../../../text/format.ts";
 import { decode } from "./encoding.ts";
@@ -46,7 +47,9 @@ export function tidy(cell: string): string {
 
 /** The file as read with each delimiter that it may have. */
 export function readingsOf(bytes: Buffer, encoding?: string): Sheet[] {
-  const { text, guessedLines } = decode(bytes, encoding);
+  const { text: decoded, guessedLines } = decode(bytes, encoding);
+  // A fence that begins later belongs to a cell.
+  const text = /^\s*```/.test(decoded) ? withPlainSpaces(decoded) : decoded;
   if (text.includes("\0") || /^\s*(<[?!]|[[{])/.test(text)) {
     throw new UsageError("This is not a CSV file. In your spreadsheet, save it as CSV UTF-8.");
   }
