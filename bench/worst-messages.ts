@@ -94,9 +94,25 @@ export const WORST_EXACT_BODIES: readonly string[] = [
   "| a<br>b | cdefghi |\n",
 ].map((unit) => `<https://${CHAT_HOST}/r/7>\n\n${fill(unit, BYTES - 64)}`);
 
+/** Encoding lengthens the address, and each line of the label repeats it. */
+const LONG_LINK = {
+  type: "link",
+  url: `https://a.example/${"é".repeat(2_970)}`,
+  text: "a\n".repeat(16),
+};
+const LONG_LINKS = [
+  { type: "text", text: "a", style: { bold: true } },
+  ...Array.from({ length: 170 }, () => LONG_LINK),
+];
+
 /** What an app posts, in Slack's shapes. */
 export const WORST_POSTS: readonly Record<string, unknown>[] = [
   { text: fill("*a* b ") },
   { blocks: Array.from({ length: 900 }, () => ({ type: "header", text: "a" })) },
+  {
+    blocks: [
+      { type: "rich_text", elements: [{ type: "rich_text_section", elements: LONG_LINKS }] },
+    ],
+  },
   { attachments: Array.from({ length: 2_000 }, () => ({ text: "a" })) },
 ];

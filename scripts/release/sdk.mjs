@@ -86,6 +86,13 @@ function dropUnreachedTypes(folder) {
   }
 }
 
+/** The protocol has libraries for parts that the SDK leaves out. */
+function importedLibraries(folder) {
+  const files = ["lib/**/*.js", "types/**/*.d.ts"].flatMap((all) => globSync(join(folder, all)));
+  const code = files.map((file) => readFileSync(file, "utf8")).join("\n");
+  return LIBRARIES.filter(([name]) => code.includes(`"${name}"`) || code.includes(`"${name}/`));
+}
+
 export async function stageSdk(folder) {
   await writeCode(folder);
   writeTypes(folder);
@@ -101,6 +108,8 @@ export async function stageSdk(folder) {
     exports: Object.fromEntries(
       ENTRIES.map(({ path, name, types }) => [path, { types, default: `./lib/${name}.js` }]),
     ),
-    dependencies: Object.fromEntries(LIBRARIES.map(([name, version]) => [name, `^${version}`])),
+    dependencies: Object.fromEntries(
+      importedLibraries(folder).map(([name, version]) => [name, `^${version}`]),
+    ),
   });
 }

@@ -1,6 +1,6 @@
 // Trees of messages for tests: short ways to write one, and random ones.
 import fc from "fast-check";
-import type { Numbering, Syntax } from "../src/text/index.ts";
+import { type MessageText, type Numbering, parse, type Syntax, textIn } from "../src/text/index.ts";
 
 const element =
   (kind: string) =>
@@ -88,4 +88,14 @@ export function trees(depth = 2): fc.Arbitrary<Syntax[]> {
       fc.tuple(maybe(some(leaves)), some(some(leaves))).map(([head, rows]) => table(head, ...rows)),
     ),
   );
+}
+
+/** The words and lines, without marks or the markers of lists. Tabs separate a row's cells. */
+export function plainTextOf(text: MessageText | string): string {
+  const linesOf = (node: Syntax): string[] => {
+    if (typeof node === "string" || node.kind === "p" || node.kind === "pre") return [textIn(node)];
+    if (node.kind === "tr") return [node.children.map(textIn).join("\t")];
+    return node.children.flatMap(linesOf);
+  };
+  return parse(text).flatMap(linesOf).join("\n");
 }

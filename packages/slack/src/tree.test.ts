@@ -1,10 +1,11 @@
-import { parse, plainTextOf, textIn, write } from "@parley/protocol/text";
+import { parse, textIn, write } from "@parley/protocol/text";
 import fc from "fast-check";
-import { expect, test } from "vitest";
-import { texts, trees } from "../../protocol/test/trees.ts";
+import { expect, test, vi } from "vitest";
+import { a, plainTextOf, texts, trees } from "../../protocol/test/trees.ts";
 import { toSlackText } from "./export/mrkdwn.ts";
 import type { References } from "./import/references.ts";
 import { wordingOf } from "./import/wording.ts";
+import { writeIfFits } from "./tree.ts";
 
 const RUNS = { seed: 72, numRuns: 500 };
 const NAMES = {
@@ -29,6 +30,14 @@ const exported = (message: { body: string }) =>
 
 test.each<[string, ...object[]]>([
   ["~~40~~35 \\*a\\* <&>", section(text("40", { strike: true }), text("35 *a* <&>"))],
+  [
+    ":partyparrot: at 10:30:45 `:own:`",
+    section(
+      { type: "emoji", name: "partyparrot" },
+      text(" at 10:30:45 "),
+      text(":own:", { code: true }),
+    ),
+  ],
   ["@ann, not \\@ann", section({ type: "user", user_id: "U1" }, text(", not @ann"))],
   [
     "**[a](https://a.example/)**\n\n\n  b",
@@ -68,6 +77,17 @@ test("P11: a label with many formats does not multiply its address", () => {
   expect(exported(message)).toEqual([
     section({ type: "link", url: "https://a.example", text: "ab".repeat(500) }),
   ]);
+});
+
+test("P11: addresses that can't fit are not written out, and a bare one counts once", () => {
+  const url = `https://a.example/${"a".repeat(1_500)}`;
+  // The writer begins by serializing its tree.
+  const stringify = vi.spyOn(JSON, "stringify");
+  const written = writeIfFits([a(url, "a\n".repeat(16))]);
+  const calls = stringify.mock.calls.length;
+  stringify.mockRestore();
+  expect([written, calls]).toEqual([undefined, 0]);
+  expect(writeIfFits(Array.from({ length: 10 }, () => [a(url), "\n"]).flat())).toBeDefined();
 });
 
 test("a cluster without the exact form gets a card where typed text would differ", () => {
@@ -125,8 +145,14 @@ test("any message's characters go out in their order", () => {
   fc.assert(property, RUNS);
 });
 
-function charactersIn(elements: readonly { text?: string; elements?: object[] }[]): string {
+function charactersIn(
+  elements: readonly { text?: string; name?: string; elements?: object[] }[],
+): string {
   return elements
-    .map((one) => one.text?.replace(/\s/g, "") ?? charactersIn(one.elements ?? []))
+    .map(
+      (one) =>
+        (one.name ? `:${one.name}:` : one.text)?.replace(/\s/g, "") ??
+        charactersIn(one.elements ?? []),
+    )
     .join("");
 }

@@ -22,9 +22,24 @@ type OnSpan = (span: CardSpan) => void;
 
 /** Undefined if no message can hold the tree. */
 export function writeIfFits(tree: readonly Syntax[]): MessageText | undefined {
-  if (isTooIntricate(normalize(tree))) return undefined;
+  const normal = normalize(tree);
+  // Each line of a label repeats its address, so a small tree can take megabytes to write (P11).
+  if (isTooIntricate(normal) || writtenLengthMin(normal) > LIMITS.bodyBytesMax) return undefined;
   const text = write(tree);
   return new TextEncoder().encode(text.body).length <= LIMITS.bodyBytesMax ? text : undefined;
+}
+
+/** A bare address is written once, and maybe without its scheme. */
+function writtenLengthMin(nodes: readonly Syntax[]): number {
+  let length = 0;
+  for (const node of nodes) {
+    if (typeof node === "string") length += node.length;
+    else {
+      const address = node.kind === "a" ? node.url.length - "https://".length : 0;
+      length += Math.max(address, writtenLengthMin(node.children));
+    }
+  }
+  return length;
 }
 
 /** Adds parts with text, quotations and code, as Slack's markup has them. */

@@ -12,30 +12,29 @@ function namesOf({ attachments }: WithFiles): string[] {
   return AttachmentList.decode(attachments).attachments.map(({ name }) => name);
 }
 
-export function withFileNames(message: WithFiles): string {
+export function withFileNames(message: WithFiles, text = searchedTextOf(message)): string {
   // Indexing is part of what a send costs.
-  if (message.attachments === null) return searchedTextOf(message);
-  return [searchedTextOf(message), ...namesOf(message)].join("\n");
+  if (message.attachments === null) return text;
+  return [text, ...namesOf(message)].join("\n");
 }
 
 /** Sorts ranges of `withFileNames` into those of the text and those of each name. */
 export function splitRanges(
   message: WithFiles,
+  text: string,
   ranges: readonly TextRange[],
 ): Pick<SearchHit, "ranges" | "inFiles"> {
   let next = 0;
-  const [inBody = [], ...inNames] = [searchedTextOf(message), ...namesOf(message)].map(
-    ({ length }) => {
-      const from = next;
-      next += length + 1;
-      return ranges
-        .map(({ start, end }) => ({
-          start: Math.max(0, start - from),
-          end: Math.min(length, end - from),
-        }))
-        .filter(({ start, end }) => start < end);
-    },
-  );
+  const [inBody = [], ...inNames] = [text, ...namesOf(message)].map(({ length }) => {
+    const from = next;
+    next += length + 1;
+    return ranges
+      .map(({ start, end }) => ({
+        start: Math.max(0, start - from),
+        end: Math.min(length, end - from),
+      }))
+      .filter(({ start, end }) => start < end);
+  });
   const files = inNames.map((found) => ({ ranges: found }));
   return { ranges: inBody, inFiles: inNames.flat().length > 0 ? { files } : undefined };
 }

@@ -1,8 +1,10 @@
 // Converts a body from CommonMark before it is proposed, so the log depends on no such parser.
 import { type Command, ParleyError, type SendCommand, untranslated } from "@parley/protocol";
 import { write } from "@parley/protocol/text";
+import { ensure } from "../checks.ts";
 import { checkCommand, versionOf } from "../commands.ts";
 import type { Op } from "../operation.ts";
+import { VISIBLE } from "../text.ts";
 
 let parser: Promise<typeof import("@parley/protocol/commonmark")> | undefined;
 
@@ -33,6 +35,8 @@ export async function convertFromCommonMark(command: Command): Promise<undefined
   if (text === undefined) return;
   const { fromCommonMark } = await loadCommonMark();
   const { body, exact } = write(fromCommonMark(text.body));
+  // Whether it may be empty depends on the command.
+  ensure(body === "" || VISIBLE.test(body), "The message has no visible text.", "message");
   text.body = body;
   // An edit without a flag may keep the earlier one.
   text.exact = op.$case === "edit" || op.$case === "editScheduled" ? exact === true : exact;

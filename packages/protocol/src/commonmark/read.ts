@@ -83,7 +83,9 @@ const urlOf = (token: Token): string => token.attrGet("href") ?? token.attrGet("
 function toNodes({ token, branches }: Branch, isInLink: boolean): Syntax | Syntax[] {
   const { content } = token;
   const isDone = token.tag === "li" ? takeCheckbox(branches) : undefined;
-  const children = branches.flatMap((branch) => toNodes(branch, isInLink || token.tag === "a"));
+  const children = joinTextTokens(branches).flatMap((branch) =>
+    toNodes(branch, isInLink || token.tag === "a"),
+  );
   switch (token.type) {
     case "text": {
       const text = content.replace(/<br ?\/?>/gi, "\n");
@@ -112,6 +114,11 @@ function toNodes({ token, branches }: Branch, isInLink: boolean): Syntax | Synta
       return isInLink ? label : { kind: "a", url: urlOf(token), children: [label] };
     }
     case "link_open":
+      if (token.markup === "linkify") {
+        // The parser takes a bare address from the source, with its escapes.
+        const url = parser.utils.unescapeAll(urlOf(token));
+        return { kind: "a", url, children: [url] };
+      }
       return {
         kind: "a",
         url: urlOf(token),
@@ -133,6 +140,27 @@ function toNodes({ token, branches }: Branch, isInLink: boolean): Syntax | Synta
       return kind ? { kind, children } : content;
     }
   }
+}
+
+/** Makes escapes and entities part of the text around them, so that an address is found whole. */
+function joinTextTokens(branches: readonly Branch[]): Branch[] {
+  const joined: Branch[] = [];
+  for (const [at, branch] of branches.entries()) {
+    const { token } = branch;
+    const last = joined.at(-1)?.token;
+    const next = branches[at + 1]?.token;
+    if (token.type === "text_special" && !staysEscaped(token.content, last?.content, next?.content))
+      token.type = "text";
+    if (token.type === "text" && last?.type === "text") last.content += token.content;
+    else joined.push(branch);
+  }
+  return joined;
+}
+
+/** Whether the escape says that this is no mention, no `<br>` or no address. */
+function staysEscaped(sign: string, before = "", after = ""): boolean {
+  if (sign === ".") return /(?:www|@[\w-]+)$/i.test(before.slice(-64));
+  return sign === ":" ? after.startsWith("//") : /[@＠<>]/.test(sign);
 }
 
 /** Removes the checkbox that an item begins with, and returns whether it is ticked. */

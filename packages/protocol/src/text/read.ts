@@ -2,7 +2,7 @@
 import { readTyped } from "./blocks.ts";
 import { readExact } from "./exact-blocks.ts";
 import { formatNumber, type Numbering } from "./numbering.ts";
-import { isTooIntricate, LINE_END, numberingOf, type Syntax, textIn } from "./tree.ts";
+import { isTooIntricate, LINE_END, numberingOf, type Syntax } from "./tree.ts";
 
 export interface MessageText {
   readonly body: string;
@@ -43,16 +43,6 @@ export function linksIn(text: MessageText | string): string[] {
   const urlsOf = (node: Syntax): string[] =>
     typeof node === "string" ? [] : node.kind === "a" ? [node.url] : node.children.flatMap(urlsOf);
   return parse(text).flatMap(urlsOf);
-}
-
-/** The words and lines, without marks or the markers of lists. Tabs separate a row's cells. */
-export function plainTextOf(text: MessageText | string): string {
-  const linesOf = (node: Syntax): string[] => {
-    if (typeof node === "string" || node.kind === "p" || node.kind === "pre") return [textIn(node)];
-    if (node.kind === "tr") return [node.children.map(textIn).join("\t")];
-    return node.children.flatMap(linesOf);
-  };
-  return parse(text).flatMap(linesOf).join("\n");
 }
 
 /** The text on one line, without formatting. */

@@ -2,6 +2,7 @@
 // written as text.
 import {
   childrenOf,
+  EMOJI_CODE,
   kindOf,
   markerAsText,
   type Numbering,
@@ -132,6 +133,12 @@ function toLeaves(nodes: readonly Syntax[], options: RichTextOptions): Fields[] 
     if (last?.type === "text" && last.style === style) last.text += text;
     else if (text !== "") leaves.push({ type: "text", text, style });
   };
+  const addProse = (prose: string, style: Fields | undefined) => {
+    for (const [at, piece] of prose.split(EMOJI_CODE).entries()) {
+      if (at % 2 === 0) addText(piece, style);
+      else leaves.push({ type: "emoji", name: piece.slice(1, -1), style });
+    }
+  };
   const add = (node: Syntax, style?: Fields, url?: string): void => {
     if (typeof node !== "string") {
       const name = STYLES[node.kind];
@@ -146,13 +153,14 @@ function toLeaves(nodes: readonly Syntax[], options: RichTextOptions): Fields[] 
         text: node,
         style,
       });
-    } else if (url || style?.code || !/[@＠#]/.test(node)) addText(node, style);
+    } else if (url || style?.code) addText(node, style);
+    else if (!/[@＠#]/.test(node)) addProse(node, style);
     else {
       for (const [at, piece] of options
         .writeProse(node)
         .split(/<([^<>]*)>/)
         .entries()) {
-        if (at % 2 === 0) addText(unescaped(piece), style);
+        if (at % 2 === 0) addProse(unescaped(piece), style);
         else leaves.push({ ...toReference(piece), style });
       }
     }

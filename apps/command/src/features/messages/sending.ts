@@ -40,11 +40,19 @@ export const ID = option("--id <id>", "client message id, which makes retries sa
 /** Gives the function that makes a message's text. Converting here works with older servers too. */
 export const FORMAT = option("--format <format>", "convert the text from this format")
   .oneOf(["commonmark"])
-  .map(async (format): Promise<(typed: string) => MessageText> => {
-    if (format === undefined) return (body) => ({ body });
-    const { fromCommonMark } = await import("@parley/protocol/commonmark");
-    return (typed) => write(fromCommonMark(typed));
-  });
+  .map(converterFrom);
+
+export async function converterFrom(
+  format: string | undefined,
+): Promise<(typed: string) => MessageText> {
+  if (format === undefined) return (body) => ({ body });
+  const { fromCommonMark } = await import("@parley/protocol/commonmark");
+  return (typed) => {
+    // An edit without a flag may keep the earlier one.
+    const { body, exact = false } = write(fromCommonMark(typed));
+    return { body, exact };
+  };
+}
 
 export const commands: Commands = {
   "message send": unconnected({

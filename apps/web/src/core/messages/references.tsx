@@ -1,9 +1,16 @@
 // Turns @names and #rooms in a message into links.
 import type { Message, Room } from "@parley/client/browser";
-import { findRoom, NAMINGS_MAX, namingsIn, ROOM_SIGN, whoIs } from "@parley/protocol/text";
+import {
+  EMOJI_CODE,
+  findRoom,
+  NAMINGS_MAX,
+  namingsIn,
+  ROOM_SIGN,
+  whoIs,
+} from "@parley/protocol/text";
 import type { Chat } from "../../chat/chat.ts";
 import { useChat, useHealth } from "../../ui/chat-context.ts";
-import { EMOJI_CODE, shownEmoji } from "../../ui/emoji/shown-emoji.tsx";
+import { shownEmoji } from "../../ui/emoji/shown-emoji.tsx";
 import { plainName } from "../../ui/format.ts";
 import { useLoaded, useStore } from "../../ui/hooks.ts";
 import type { Prose } from "../../ui/markdown/markdown.tsx";

@@ -1,8 +1,6 @@
-import { NAMINGS_MAX } from "@parley/protocol/text";
+import { EMOJI_CODE, NAMINGS_MAX } from "@parley/protocol/text";
 import type { ReactNode } from "react";
 import { partOnDemand } from "../lazy.tsx";
-
-export const EMOJI_CODE = /(?<!\w)(:[\p{Ll}\p{Lo}\p{Lm}\p{M}\d_+-]{1,30}:)(?!\w)/gu;
 
 const CustomEmoji = partOnDemand(
   async () => (await import("./on-demand/custom-emoji.tsx")).CustomEmoji,

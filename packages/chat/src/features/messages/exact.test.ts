@@ -73,6 +73,17 @@ test.each([
   expect(await hits("day")).toHaveLength(1);
 });
 
+test("P11: marks count as a search's work, although they leave no text", async () => {
+  const { bob, send } = await hall();
+  await send({ body: "bar foo" });
+  for (let at = 0; at < 13; at += 1)
+    await send({ body: `foo bar ${"****".repeat(2_900)}`, exact: true });
+  const query = '"bar foo"';
+  const { hits, nextPageToken: pageToken } = await bob.call("search", { query });
+  expect(hits).toEqual([]);
+  expect((await bob.call("search", { query, pageToken })).hits).toHaveLength(1);
+});
+
 test("an older state refuses the flag", async () => {
   const { ann } = await team(await World.start());
   const send = { roomId: await ann.room("hall", 1), clientMessageId: "1", ...EXACT };
@@ -97,6 +108,7 @@ test("P2, P3: CommonMark is converted before the log, once and in its turn", asy
 test.each([
   ["another format", { format: "html" }, "INVALID_ARGUMENT"],
   ["a format with the flag", { exact: true }, "INVALID_ARGUMENT"],
+  ["CommonMark that shows nothing", { body: "&nbsp;" }, "INVALID_ARGUMENT message"],
   ["CommonMark without words", { body: "[a]: https://a.test" }, "INVALID_ARGUMENT message"],
   [
     "CommonMark that grows too long",

@@ -34,6 +34,8 @@ import { scopeOf } from "./search-scope.ts";
 /** Candidates looked at for one page, and characters of their texts. */
 const LOOKED_AT_MAX = 5_000;
 const CHARACTERS_MAX = 1024 * 1024;
+/** An exact body is parsed first, so each of its characters counts as so many more. */
+const PARSING_COST = 8;
 /** Segments asked for one page, and words that each is asked for. */
 const SEGMENTS_MAX = 8_192;
 const WORDS_ASKED_MAX = 8;
@@ -242,25 +244,25 @@ function findPage(
     lastId = id;
     const found = isEligible(context, id, search) && context.db.get(MESSAGE, id);
     if (!found) continue;
-    const text = search.hasFileNames ? withFileNames(found.row) : searchedTextOf(found.row);
-    characters += text.length;
+    const words = searchedTextOf(found.row);
+    const text = search.hasFileNames ? withFileNames(found.row, words) : words;
+    characters += text.length + (found.row.exact ? PARSING_COST * found.row.body.length : 0);
     const ranges = hasTags(found.row, search) ? findPhrases(text, search.query.phrases) : undefined;
     if (ranges === undefined || search.query.excluded.some((one) => findPhrases(text, [one])))
       continue;
     // One more than asked for says that there is another page.
     if (hits.length === size) return { hits, nextBeforeId: hits.at(-1)?.message?.id ?? 0 };
-    hits.push(
-      withRangesInBody({ message: found.message, ...splitRanges(found.row, ranges) }, search.query),
-    );
+    const hit = { message: found.message, ...splitRanges(found.row, words, ranges) };
+    hits.push(withRangesInBody(hit, words, search.query));
   }
   return { hits, nextBeforeId: end.beforeId };
 }
 
 /** The matches of an exact message were found in its words. Older clients mark them in its body. */
-function withRangesInBody(hit: SearchHit, { phrases }: SearchQuery): SearchHit {
+function withRangesInBody(hit: SearchHit, text: string, { phrases }: SearchQuery): SearchHit {
   const { message, ranges } = hit;
   if (!message?.exact) return hit;
-  const inPlainText = { text: searchedTextOf(message), ranges };
+  const inPlainText = { text, ranges };
   return { ...hit, ranges: findPhrases(message.body, phrases) ?? [], inPlainText };
 }
 
