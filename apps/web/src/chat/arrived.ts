@@ -23,6 +23,8 @@ export interface ArrivedStore {
   load(): readonly ArrivedFile[];
   add(file: ArrivedFile): void;
   remove(clientFileId: string): void;
+  /** Notes whether the draft has further files that are not uploaded yet. */
+  setPending(isPending: boolean): void;
   /** Calls `listener` when another tab or device changes them. Returns how to stop it. */
   watch(listener: () => void): () => void;
 }
@@ -48,7 +50,13 @@ export function arrivedStore(scope: string, roomId: number, threadRootSeq: numbe
         if (others.length < files.length) save(key, others);
       }
     },
-    watch: (listener) => onKeptElsewhere(prefix, listener),
+    setPending: draft.pending.set,
+    watch(listener) {
+      const stops = [prefix, draft.pending.key].map((key) => onKeptElsewhere(key, listener));
+      return () => {
+        for (const stop of stops) stop();
+      };
+    },
   };
 }
 

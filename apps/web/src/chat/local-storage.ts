@@ -185,7 +185,18 @@ export function savedDraft(scope: string, roomId: number, threadRootSeq: number)
     get: () => baseAt(key),
     set: (draft: Draft | undefined) => write(baseKey(key), draft && JSON.stringify(draft)),
   };
-  return { key, get, set, prepend, edited, replyTo, base, aside };
+  // Whether some tab has files for it that are not uploaded yet.
+  const pendingKey = `${baseKey(key)}:pending`;
+  const pending = {
+    key: pendingKey,
+    get: () => read(pendingKey) !== undefined,
+    set: (isPending: boolean) => {
+      if (isPending === (read(pendingKey) !== undefined)) return;
+      write(pendingKey, isPending ? "1" : undefined);
+      edited();
+    },
+  };
+  return { key, get, set, prepend, edited, replyTo, base, aside, pending };
 }
 
 const baseKey = (draftKey: string) => BASE + draftKey.slice(DRAFT.length);

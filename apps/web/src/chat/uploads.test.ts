@@ -28,6 +28,7 @@ function server(refuse: () => ParleyError | undefined = () => undefined) {
     load: () => [...kept.values()].sort((one, other) => one.atMs - other.atMs),
     add: (file) => kept.set(file.clientFileId, file),
     remove: (id) => kept.delete(id),
+    setPending: vi.fn(),
     watch(listener) {
       listeners.push(listener);
       return () => {};
@@ -210,4 +211,16 @@ test("the files of a waiting message are marked as sent, until another page take
   expect(store.load()).toMatchObject([{ isSent: true }]);
   load();
   expect(store.load()).toMatchObject([{ isSent: false }]);
+});
+
+test("the draft notes unfinished uploads for as long as some tab has them", async () => {
+  const { store, load, tellTabs, uploads } = server();
+  uploads.add([new File(["a"], "a.txt")]);
+  expect(store.setPending).toHaveBeenLastCalledWith(true);
+  load();
+  expect(store.setPending).toHaveBeenLastCalledWith(false);
+  tellTabs();
+  expect(store.setPending).toHaveBeenLastCalledWith(true);
+  await settled(uploads);
+  expect(store.setPending).toHaveBeenLastCalledWith(false);
 });

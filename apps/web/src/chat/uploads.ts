@@ -69,6 +69,8 @@ export class Uploads extends Store {
     this.#store = store;
     // Like the texts that waited, their files return to the draft.
     for (const file of store.load()) if (file.isSent) store.add({ ...file, isSent: false });
+    // Uploads end with their page. A tab that still has some says so again.
+    store.setPending(false);
     this.#follow();
     this.onClose.push(
       store.watch(() => this.#follow()),
@@ -96,6 +98,11 @@ export class Uploads extends Store {
         return { id, name, size, done: size, atMs, file, failure, isStarted: true };
       });
     this.#set([...kept, ...added].sort((one, other) => one.atMs - other.atMs));
+    if (this.#hasPendingFiles()) this.#store.setPending(true);
+  }
+
+  #hasPendingFiles(): boolean {
+    return this.of().some(({ file }) => file === undefined);
   }
 
   /** Adopts files that are already uploaded. */
@@ -271,7 +278,9 @@ export class Uploads extends Store {
   }
 
   #set(uploads: readonly Upload[]): void {
+    const wasPending = this.#hasPendingFiles();
     this.#uploads = uploads;
+    if (this.#hasPendingFiles() !== wasPending) this.#store.setPending(!wasPending);
     this.notify();
     this.#advance();
   }

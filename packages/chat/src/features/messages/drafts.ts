@@ -58,7 +58,8 @@ const saveDraft = write("saveDraft", {
     checkSeq(command.replyToSeq, 0);
     if (command.text !== "") checkBody(command.text);
     if (command.attached) checkFiles(command.attached);
-    ensure(DEVICE_ID.test(command.deviceId), "A device's id has up to 64 letters and digits.");
+    for (const id of [command.deviceId, command.attached?.moreOnDevice ?? ""])
+      ensure(DEVICE_ID.test(id), "A device's id has up to 64 letters and digits.");
     ensure(isWhole(command.baseRevision), "The base revision is out of range.");
   },
   retryKey: ({ exact, attached, ...rest }) => [
@@ -105,7 +106,9 @@ function checkFiles({ files }: DraftFiles): void {
 }
 
 function encodeFiles(attached: DraftFiles): Uint8Array | null {
-  return attached.files.length === 0 ? null : DraftFiles.encode(attached).finish();
+  return attached.files.length === 0 && !attached.moreOnDevice
+    ? null
+    : DraftFiles.encode(attached).finish();
 }
 
 /** Those of a deleted room wait for the sweeper. */

@@ -1,8 +1,8 @@
 import { type Draft, type DraftFile, type Event, SINCE_0_4_0, SINCE_0_5_0 } from "@parley/protocol";
-import { plainTextOf } from "@parley/protocol/text";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { team } from "../../../../chat/test/support/team.ts";
+import { plainTextOf } from "../../../../protocol/test/trees.ts";
 import type { EventFeed } from "../../views/event-feed.ts";
 import { Listeners } from "../../waiting.ts";
 import { mergedDraft } from "./draft-merge.ts";
@@ -18,6 +18,7 @@ async function devices(stateVersion = SINCE_0_5_0) {
       exact: false,
       files: [] as DraftFile[],
       isOld: false,
+      isUploading: false,
       link: "up",
       saves: 0,
       base: undefined as Draft | undefined,
@@ -33,6 +34,7 @@ async function devices(stateVersion = SINCE_0_5_0) {
       }),
       set: (_, { text, exact = false, attached }) =>
         Object.assign(device, { text, exact, files: attached?.files }),
+      hasPendingFiles: () => device.isUploading,
       baseOf: () => device.base,
       setBase: (_, base) => Object.assign(device, { base }),
     };
@@ -59,7 +61,8 @@ async function devices(stateVersion = SINCE_0_5_0) {
       events.emit(drafts.map((value) => ({ revision, event: { $case: "draft", value } })));
     };
     await sync.save();
-    return Object.assign(device, { type, catchUp, save: () => sync.save(), resets });
+    const isTold = () => sync.hasFilesElsewhere(place);
+    return Object.assign(device, { isTold, type, catchUp, save: () => sync.save(), resets });
   };
   return [await start("desk"), await start("phone"), await start("tablet")] as const;
 }
@@ -182,4 +185,31 @@ test("before the upgrade, an exact text and files stay on their device", async (
   await desk.catchUp();
   expect(desk).toMatchObject({ text: "today", files: [] });
   expect(phone.files).toHaveLength(1);
+});
+
+test.each([
+  ["an unfinished upload", { isUploading: true }],
+  ["too many files", { files: Array.from({ length: 99 }, (_, at) => file(`${at}`)) }],
+])("the other device is told of %s, for as long as that holds", async (_, more) => {
+  const [desk, phone] = await devices();
+  await Object.assign(phone, { text: "See these" }, more).save();
+  await desk.catchUp();
+  await Object.assign(desk, { text: "See these, Bob" }).save();
+  await phone.catchUp();
+  await phone.save();
+  expect([desk.isTold(), phone.isTold(), phone.saves]).toEqual([true, false, 1]);
+  await Object.assign(phone, { isUploading: false, files: [file("0")] }).save();
+  await desk.catchUp();
+  expect(desk.isTold()).toBe(false);
+});
+
+test("two uploading devices come to rest, and the notice ends with the draft", async () => {
+  const [desk, phone] = await devices();
+  await Object.assign(phone, { text: "See these", isUploading: true }).save();
+  await Object.assign(desk, { isUploading: true }).catchUp();
+  await desk.save();
+  await Object.assign(desk, { text: "" }).save();
+  await phone.catchUp();
+  await phone.save();
+  expect([desk.isTold(), desk.saves, phone.saves]).toEqual([false, 1, 1]);
 });

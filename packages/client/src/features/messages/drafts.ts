@@ -33,6 +33,8 @@ export interface DraftStore {
   /** Those with a text, a file or a base. */
   places(): readonly DraftPlace[];
   get(place: DraftPlace): DraftContent;
+  /** Whether the draft has files here that are not uploaded yet. */
+  hasPendingFiles?(place: DraftPlace): boolean;
   set(place: DraftPlace, content: DraftContent, conflict: DraftConflict | undefined): void;
   /** The account's draft that the device's was made from. */
   baseOf(place: DraftPlace): Draft | undefined;
@@ -70,6 +72,7 @@ export class DraftSync extends View {
     this.onClose.push(
       feed.onEvents((events) => {
         for (const { event } of events) if (event?.$case === "draft") this.#hear(event.value);
+        if (events.some(({ event }) => event?.$case === "draft")) this.changed();
       }),
       feed.onReset(() => {
         this.#mustLoad = true;
@@ -90,6 +93,12 @@ export class DraftSync extends View {
     const base = this.#store.baseOf(place) ?? NO_DRAFT;
     const isGone = !isEmpty(base) && isEmpty(this.#store.get(place));
     this.#saveAfter(isGone ? 0 : PAUSE_MS);
+  }
+
+  /** Whether some of the draft's files have stayed on another device. `subscribe` follows it. */
+  hasFilesElsewhere(place: DraftPlace): boolean {
+    const device = this.#store.baseOf(place)?.attached?.moreOnDevice;
+    return Boolean(device) && device !== this.#store.deviceId;
   }
 
   /** Saves now, as when the user turns away. It never rejects, and tries again by itself. */
@@ -128,6 +137,7 @@ export class DraftSync extends View {
       const isLost = base && base.revision <= revision && base.revision > (listed?.revision ?? 0);
       if (isLost) this.#store.setBase(place, listed);
     }
+    this.changed();
   }
 
   /** What a store does not keep stays as the account has it. */
@@ -143,10 +153,20 @@ export class DraftSync extends View {
     const isUpgraded = this.#client.stateVersion >= SINCE_0_5_0;
     const base = this.#store.baseOf(place) ?? NO_DRAFT;
     const files = filesOf(isUpgraded ? mine : base).slice(0, LIMITS.unsentFilesPerAccountMax);
-    const content = { ...mine, attached: { files } };
+    const moreOnDevice = isUpgraded ? this.#deviceWithMoreFiles(place, mine) : undefined;
+    const content = { ...mine, attached: { files, moreOnDevice } };
     const isTooLong = encoder.encode(mine.text).length > LIMITS.bodyBytesMax;
     if (isTooLong || (mine.exact && !isUpgraded)) return undefined;
-    return isSameContent(content, base) ? undefined : content;
+    return isSameContent(content, base) && isSameAttached(content, base) ? undefined : content;
+  }
+
+  /** Another device's id stays until the draft ends, or two devices would take turns for ever. */
+  #deviceWithMoreFiles(place: DraftPlace, mine: DraftContent): string | undefined {
+    const store = this.#store;
+    if (isEmpty(mine)) return undefined;
+    if (this.hasFilesElsewhere(place)) return store.baseOf(place)?.attached?.moreOnDevice;
+    const hasTooMany = filesOf(mine).length > LIMITS.unsentFilesPerAccountMax;
+    return hasTooMany || store.hasPendingFiles?.(place) ? store.deviceId : undefined;
   }
 
   async #saveAt(place: DraftPlace): Promise<void> {
@@ -154,7 +174,7 @@ export class DraftSync extends View {
     if (this.#isClosed || mine === undefined) return;
     const base = this.#store.baseOf(place) ?? NO_DRAFT;
     const draft = { ...place, ...mine, deviceId: this.#store.deviceId };
-    const attached = areSameFiles(filesOf(mine), filesOf(base)) ? undefined : mine.attached;
+    const attached = isSameAttached(mine, base) ? undefined : mine.attached;
     const request = { ...draft, attached, baseRevision: base.revision };
     const answer = await this.#client.call("saveDraft", request).catch(unlessLasting);
     if (answer === undefined || this.#isClosed) return;
@@ -167,7 +187,9 @@ export class DraftSync extends View {
     const store = this.#store;
     const base = store.baseOf(theirs) ?? NO_DRAFT;
     // A client of 0.4.0 has stored it without its flag and its files.
-    const isPartial = theirs.revision === base.revision && !isSameContent(theirs, base);
+    const isPartial =
+      theirs.revision === base.revision &&
+      !(isSameContent(theirs, base) && isSameAttached(theirs, base));
     if (theirs.revision <= base.revision && !isPartial) return;
     if (theirs.deviceId !== store.deviceId || isPartial) this.#merge(base, theirs);
     store.setBase(theirs, theirs);
@@ -208,4 +230,9 @@ function isEmpty(draft: DraftContent): boolean {
 function isSameContent(one: DraftContent, other: DraftContent): boolean {
   const hasSameReply = isEmpty(one) || one.replyToSeq === other.replyToSeq;
   return isSameText(one, other) && hasSameReply && areSameFiles(filesOf(one), filesOf(other));
+}
+
+function isSameAttached(one: DraftContent, other: DraftContent): boolean {
+  const hasSameDevice = one.attached?.moreOnDevice === other.attached?.moreOnDevice;
+  return hasSameDevice && areSameFiles(filesOf(one), filesOf(other));
 }

@@ -12,7 +12,8 @@ const PROPERTY = "drafts";
 type Saved = Pick<Draft, "text" | "exact" | "attached" | "revision">;
 
 function describe({ text, exact = false, attached }: Saved): string {
-  return `${text} (exact: ${exact}, files: ${attached?.files.map((one) => one.clientFileId) ?? ""})`;
+  const files = attached?.files.map((one) => one.clientFileId) ?? "";
+  return `${text} (exact: ${exact}, files: ${files}, more on: ${attached?.moreOnDevice ?? ""})`;
 }
 
 export class Drafts implements Checker {

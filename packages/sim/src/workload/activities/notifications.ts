@@ -71,8 +71,9 @@ export const CATCHING_UP = {
     const save = (deviceId: string) => {
       const text = random.chance(0.8) ? me.text() : "";
       const files = text === "" ? [] : [{ clientFileId: text, name: "a.pdf", size: 1, atMs: 1 }];
+      const attached = { files, moreOnDevice: deviceId === "phone" ? deviceId : undefined };
       // The other saves are as those of 0.4.0, which knows neither field.
-      const newer = me.people.texts % 2 === 0 && { exact: text !== "", attached: { files } };
+      const newer = me.people.texts % 2 === 0 && { exact: text !== "", attached };
       return calls.write("saveDraft", { roomId, text, deviceId, baseRevision, ...newer });
     };
     await Promise.all(random.pick([["desk"], ["desk", "phone"]]).map(save));

@@ -4,7 +4,7 @@ import {
   type DraftStore,
   DraftSync,
 } from "@parley/client/browser";
-import { useEffect } from "react";
+import { useEffect, useSyncExternalStore } from "react";
 import { type ArrivedStore, arrivedStore } from "../../../chat/arrived.ts";
 import type { Chat } from "../../../chat/chat.ts";
 import {
@@ -18,15 +18,17 @@ import {
 } from "../../../chat/local-storage.ts";
 import { perChat } from "../../../chat/per-chat.ts";
 import { inOrder } from "../../../chat/uploads.ts";
-import type { DeferredAdditions } from "../../../core/feature.ts";
+import type { DeferredAdditions, ListPlace } from "../../../core/feature.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { placeName } from "../../../ui/format.ts";
 import { useWindowEvent } from "../../../ui/hooks.ts";
+import { Status } from "../../../ui/parts.tsx";
 import { toast } from "../../../ui/toast.tsx";
 import { t, unfilled } from "./texts.ts";
 
 export const additions: DeferredAdditions = {
   background: [{ rank: 80, View: KeepDrafts }],
+  underMessages: [{ rank: 8, View: FilesElsewhere }],
   problems: { LIMIT_REACHED: { drafts: unfilled("drafts.limit") } },
 };
 
@@ -40,6 +42,13 @@ function KeepDrafts() {
   useWindowEvent("blur", () => void sync.save());
   useWindowEvent("visibilitychange", () => document.hidden && void sync.save());
   return null;
+}
+
+function FilesElsewhere({ room, threadRootSeq }: ListPlace) {
+  const sync = syncOf(useChat());
+  const place = { roomId: room.id, threadRootSeq };
+  const isShown = useSyncExternalStore(sync.subscribe, () => sync.hasFilesElsewhere(place));
+  return <Status className="banner" text={isShown ? t("drafts.filesElsewhere") : ""} />;
 }
 
 function storeOf({ scope, sync, accountId }: Chat): DraftStore {
@@ -68,6 +77,7 @@ function storeOf({ scope, sync, accountId }: Chat): DraftStore {
           }),
         });
     },
+    hasPendingFiles: (place) => at(place).pending.get(),
     baseOf: (place) => at(place).base.get(),
     setBase: (place, base) => at(place).base.set(base),
   };
