@@ -16,6 +16,9 @@ export interface BoxProps {
   readonly label: string;
   readonly placeholder?: string;
   readonly isReadOnly?: boolean;
+  readonly hasCommands?: boolean;
+  /** False while a server of 0.4.0 is in the cluster. */
+  readonly canBeExact: boolean;
   readonly onText: (text: MessageText) => void;
   readonly events: DOMAttributes<Field>;
 }
@@ -28,6 +31,8 @@ export function EditorBox(props: BoxProps) {
   const options = {
     onText,
     isReadOnly: useEffectEvent(() => isReadOnly),
+    hasCommands: props.hasCommands === true,
+    canBeExact: useEffectEvent(() => props.canBeExact),
     findLabel: (word: string) => findLabel(chat, roomId, word),
   };
   // biome-ignore lint/correctness/useExhaustiveDependencies: the next effect follows the text

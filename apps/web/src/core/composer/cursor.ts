@@ -1,6 +1,7 @@
 // The text before the cursor of either kind of field, for completion and emoji.
 import { isInCode } from "./editor/insert.ts";
 import { nodes, schema } from "./editor/schema.ts";
+import { canBeginCommand } from "./editor/slash-commands.ts";
 import { edit } from "./edits.ts";
 import type { Field } from "./field.ts";
 
@@ -12,7 +13,10 @@ export function textBeforeCursor(field: Field): string {
   }
   const { state } = field.editor.view;
   const { empty, head } = state.selection;
-  return empty && !isInCode(state) ? state.doc.textBetween(0, head, "\n", "\ufffc") : "";
+  if (!empty || isInCode(state)) return "";
+  // Commands are offered only at the very start.
+  const start = canBeginCommand(state.doc.child(0)) ? "" : "\n";
+  return start + state.doc.textBetween(0, head, "\n", "\ufffc");
 }
 
 export function insertAtCursor(field: Field | null, insert: string): void {

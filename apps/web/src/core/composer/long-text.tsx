@@ -1,6 +1,6 @@
 // Text that is too long for a message can go as a file.
 import { LIMITS } from "@parley/client/browser";
-import { type MessageText, typedFormOf } from "@parley/protocol/text";
+import { typedFormOf } from "@parley/protocol/text";
 import { useMemo } from "react";
 import { CopyButton } from "../../ui/copy-button.tsx";
 import { bytesOf } from "../../ui/format.ts";
@@ -38,17 +38,18 @@ export function LongText({ draft }: { readonly draft: Draft }) {
     if (current?.editor) current.editor.change(({ tr, doc }) => tr.delete(0, doc.content.size));
     else edit(current, () => ({ from: 0, to: text.body.length, insert: "" }));
   };
-  const asFile = (long: MessageText, then: () => void) => (
+  const readField = () => field.current?.editor?.toFileText() ?? typedFormOf(text);
+  const asFile = (read: () => string, then: () => void) => (
     <QuietButton
       label={t("composer.asFile")}
-      onClick={() => draft.attach(filesOf(typedFormOf(long))) && then()}
+      onClick={() => draft.attach(filesOf(read())) && then()}
     />
   );
   return (
     <>
-      <Alert text={draft.tooLong}>{asFile(text, empty)}</Alert>
+      <Alert text={draft.tooLong}>{asFile(readField, empty)}</Alert>
       <Alert text={aside && t("composer.aside", { bytes, most: LIMITS.bodyBytesMax })}>
-        {asFile({ body: aside }, discard)}{" "}
+        {asFile(() => aside, discard)}{" "}
         <CopyButton text={aside} label={t("composer.asideCopy")} className="quiet" />{" "}
         <QuietButton label={t("composer.asideDrop")} onClick={discard} />
       </Alert>

@@ -15,6 +15,7 @@ import { Alert, Button, PrimaryButton, Status } from "../../ui/parts.tsx";
 import type { Field, FieldKey } from "./field.ts";
 import { TextField } from "./text-field.tsx";
 import { rich, t } from "./texts.ts";
+import { trimBody } from "./trimming.ts";
 
 interface MessageEditorProps {
   readonly message: Message;
@@ -141,7 +142,7 @@ function useEdit(message: Message, onDone: () => void) {
     // Another device may have removed some of them since.
     const removedFileIds = message.attachments.filter(isRemoved).map(({ fileId }) => fileId);
     if (isChanged || removedFileIds.length > 0) {
-      const body = isChanged ? await withEmoji(text.body.trimEnd()) : text.body;
+      const body = isChanged ? await withEmoji(trimBody(text.body)) : text.body;
       const exact = text.exact === true;
       const ofFiles = { removedFileIds, allowEmptyBody: isEmpty };
       await client.call("edit", { roomId, seq, body, exact, expectedVersion: version, ...ofFiles });

@@ -2,15 +2,26 @@
 import {
   isCodeOpen,
   isTooIntricate,
+  kindOf,
   type MessageText,
-  parse,
   type Syntax,
-  write,
 } from "@parley/protocol/text";
-import { type Editor, findOwnCopy } from "./editor/editor.ts";
-import { insertPlainText, insertTree, takesTextOnly } from "./editor/insert.ts";
+import { flushSync } from "react-dom";
+import { pasteInBox } from "./box-pasting.ts";
+import { findCopiedTree } from "./copied-message.ts";
+import { findOwnCopy } from "./editor/copying.ts";
+import type { Editor } from "./editor/editor.ts";
+import { isInCell } from "./editor/fill-cells.ts";
+import { isLiteralCommand } from "./editor/inline-rules.ts";
+import {
+  insertPlainText,
+  insertSlice,
+  insertTree,
+  isTooLong,
+  takesTextOnly,
+} from "./editor/insert.ts";
 import { marks } from "./editor/schema.ts";
-import { asBlock, edit } from "./edits.ts";
+import { edit } from "./edits.ts";
 import type { Field } from "./field.ts";
 import type { Clipboard, Pasted } from "./paste/clipboard.ts";
 import type { LeftOut } from "./paste/left-out.ts";
@@ -35,30 +46,56 @@ export async function loadReader(): Promise<void> {
 /** Resolves with what was left out. It pastes at once, unless the reader has yet to load. */
 export async function paste(target: Target, clipboard: Clipboard): Promise<readonly LeftOut[]> {
   const { field } = target;
-  const { text, html } = clipboard;
   const { editor } = field;
-  const isInCode = editor
-    ? takesTextOnly(editor.readState())
-    : isCodeOpen(field.value.slice(0, field.selectionStart));
-  if (!isInCode && (editor ? pasteWithoutReader(editor, clipboard) : linkWords(field, text.trim())))
+  const { html } = clipboard;
+  const text = clipboard.text.replace(/\r\n?/g, "\n");
+  const isLiteral = isInCodeOrCommand(field);
+  if (
+    !isLiteral &&
+    (editor ? pasteWithoutReader(editor, clipboard) : linkWords(field, text.trim()))
+  )
     return [];
-  const needsReader = !isInCode && (html !== "" || text.includes("\t"));
+  if (isLiteral || isTooLong(text)) {
+    pastePlainText(target, text);
+    return isLiteral || html === "" ? [] : ["formatting"];
+  }
+  const tree = html === "" ? findCopiedTree(text) : undefined;
+  if (tree) return pasteTree(target, text, { tree, leftOut: [] });
+  const needsReader = html !== "" || text.includes("\t");
   if (needsReader && reader === undefined)
     await Promise.race([loadReader(), new Promise((resolve) => setTimeout(resolve, WAIT_MS))]);
   const pasted: Pasted | undefined = needsReader ? reader?.readClipboard(clipboard) : undefined;
-  if (pasted === undefined || isTooIntricate(pasted.tree)) {
-    pastePlainText(field, text);
-    return needsReader ? ["formatting"] : [];
-  }
-  if (editor) editor.change((state) => insertTree(state, pasted.tree));
-  else pasteTreeInBox(target, field, pasted.tree);
-  return pasted.leftOut;
+  if (pasted && !isTooIntricate(pasted.tree)) return pasteTree(target, text, pasted);
+  pastePlainText(target, text);
+  return needsReader ? ["formatting"] : [];
 }
 
-export function pastePlainText(field: Field, text: string): void {
+export function pastePlainText(target: Target, text: string): void {
+  const { field } = target;
   if (text === "") return;
   if (field.editor) field.editor.change((state) => insertPlainText(state, text));
-  else edit(field, ({ from, to }) => ({ from, to, insert: text.replace(/\r\n?/g, "\n") }));
+  else changeBox(target, field, text.replace(/\r\n?/g, "\n"));
+}
+
+function isInCodeOrCommand(field: Field): boolean {
+  if (field.editor) return takesTextOnly(field.editor.readState());
+  const before = field.value.slice(0, field.selectionStart);
+  return isCodeOpen(before) || isLiteralCommand(before);
+}
+
+function pasteTree(target: Target, text: string, pasted: Pasted): readonly LeftOut[] {
+  const { field } = target;
+  const { tree, leftOut, isFromHtml = false } = pasted;
+  if (field.editor === undefined) {
+    changeBox(target, field, text, tree);
+    return leftOut;
+  }
+  const kinds = tree.map(kindOf);
+  const fitsInCell = kinds.join() === "table" || kinds.every((kind) => kind === "p");
+  const isFlattened = !fitsInCell && isInCell(field.editor.readState().selection);
+  if (isFlattened && !isFromHtml) pastePlainText(target, text);
+  else field.editor.change((state) => insertTree(state, tree, text, isFromHtml));
+  return isFlattened && isFromHtml ? [...new Set<LeftOut>([...leftOut, "formatting"])] : leftOut;
 }
 
 /** An address over selected words links them, and the editor's own copy stays as it is. */
@@ -71,7 +108,7 @@ function pasteWithoutReader(editor: Editor, { text, html }: Clipboard): boolean 
   if (ADDRESS.test(url) && /^(?!.*:\/\/).+$/.test(doc.textBetween(from, to, "\n")))
     return editor.change(({ tr }) => tr.addMark(from, to, marks.a.create({ url })));
   const own = findOwnCopy(text, html);
-  return own !== undefined && editor.change(({ tr }) => tr.replaceSelection(own));
+  return own !== undefined && editor.change((state) => insertSlice(state, own));
 }
 
 function linkWords(box: HTMLTextAreaElement, url: string): boolean {
@@ -85,15 +122,13 @@ function linkWords(box: HTMLTextAreaElement, url: string): boolean {
   });
 }
 
-function pasteTreeInBox({ isExact, onText }: Target, box: HTMLTextAreaElement, tree: Syntax[]) {
-  const { body, exact } = write(tree);
-  if (box.readOnly) return;
-  if (!exact === !isExact || !/[*_~`\\<|\t\n]/.test(body)) {
-    edit(box, (now) => (body.includes("\n") ? asBlock(now, body, 2) : { ...now, insert: body }));
-    return;
-  }
-  // One text can't be in two forms, so all of it is written anew.
-  const read = (start: number, end?: number) =>
-    parse({ body: box.value.slice(start, end), exact: isExact });
-  onText(write([...read(0, box.selectionStart), ...tree, ...read(box.selectionEnd)]));
+function changeBox(target: Target, box: HTMLTextAreaElement, text: string, tree?: Syntax[]): void {
+  edit(box, (now) => {
+    const change = pasteInBox(now, target.isExact, text, tree);
+    if (change.exact === target.isExact) return change;
+    // The browser's undo would bring back the old text without its form, so this bypasses it.
+    flushSync(() => target.onText({ body: change.insert, exact: change.exact }));
+    if (change.select) box.setSelectionRange(change.select[0], change.select[1]);
+    return undefined;
+  });
 }

@@ -11,6 +11,7 @@ import { isCustomEmoji, reactionIn, textToSend } from "./body.ts";
 import type { Draft } from "./draft.ts";
 import { HeldTexts } from "./held-texts.ts";
 import { t } from "./texts.ts";
+import { trimBody } from "./trimming.ts";
 import { useWhyNot } from "./why-not.ts";
 import type { Writing } from "./writing.ts";
 
@@ -73,7 +74,7 @@ function useSender({ room, threadRootSeq, acts, ...writing }: Writing, draft: Dr
   const open = useOpenDialog();
   const { field, uploads } = draft;
   const prepare = ({ body, exact }: MessageText, files: OutboxFile[]) =>
-    textToSend(chat, room, { body: unescaped(files.length > 0 ? body.trim() : body), exact });
+    textToSend(chat, room, { body: unescaped(files.length > 0 ? trimBody(body) : body), exact });
   const post = async (
     typed: MessageText,
     files: OutboxFile[],

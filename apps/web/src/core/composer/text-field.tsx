@@ -1,5 +1,5 @@
 // The field of the composer and the editor. Typing and sending work before its tools have loaded.
-import { LIMITS } from "@parley/client/browser";
+import { LIMITS, SINCE_0_4_0 } from "@parley/client/browser";
 import { isCodeOpen, isTooIntricate } from "@parley/protocol/text";
 import {
   type ClipboardEvent,
@@ -10,7 +10,8 @@ import {
   useRef,
   useState,
 } from "react";
-import { useStore } from "../../ui/hooks.ts";
+import { useClient } from "../../ui/chat-context.ts";
+import { useProblemText, useStore } from "../../ui/hooks.ts";
 import { isComposing, isPressed } from "../../ui/keyboard.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
 import { Status } from "../../ui/parts.tsx";
@@ -25,14 +26,18 @@ const Tools = lazyPart(async () => (await import("./tools.tsx")).Tools);
 
 /** In UTF-16 units. Browsers take minutes to lay out a huge text. */
 const PASTE_MAX = 4 * LIMITS.bodyBytesMax;
+/** What sending an exact text would fail with. */
+const NOT_YET = { reason: "NOT_YET_SUPPORTED", subject: "message", message: "not yet supported" };
 
 export interface FieldHandlers {
   /** Returns whether it used the key. */
   onKey(event: FieldKey): boolean;
 }
 
-interface TextFieldProps extends Omit<BoxProps, "events">, FieldHandlers, PropsWithChildren {
-  readonly hasCommands?: boolean;
+interface TextFieldProps
+  extends Omit<BoxProps, "events" | "canBeExact">,
+    FieldHandlers,
+    PropsWithChildren {
   readonly onEnter: () => void;
   readonly onHugeText: (text: string) => void;
   readonly onFiles?: (files: FileList) => void;
@@ -44,6 +49,10 @@ export function TextField(props: TextFieldProps) {
   const tools = useRef<FieldHandlers>(null);
   const isPlain = useStore(isFieldPlain);
   const Box = isPlain ? PlainBox : EditorBox;
+  const canBeExact = useClient(
+    ({ cluster, stateVersion }) => !cluster || stateVersion > SINCE_0_4_0,
+  );
+  const notYet = useProblemText(box.value.exact && !canBeExact ? NOT_YET : undefined);
   const pasting = usePasting(props);
   const onKeyDown = (event: FieldKey) => {
     // Escape must not reach the thread, which would close.
@@ -64,6 +73,7 @@ export function TextField(props: TextFieldProps) {
   const doc = box.field.current?.editor?.view.state.doc;
   const notes = [
     leftOutText(pasting.leftOut),
+    notYet,
     isPlain && box.value.exact ? t("composer.exact") : "",
     doc && isTooIntricate(toTree(doc)) ? t("composer.tooIntricate") : "",
   ];
@@ -72,7 +82,7 @@ export function TextField(props: TextFieldProps) {
       <Status className="note" text={notes.join(" ").trim()} />
       <div className="text-field">
         <Fragment key={`${isPlain}`}>
-          <Box {...box} events={events} />
+          <Box {...box} hasCommands={hasCommands} canBeExact={canBeExact} events={events} />
           <Tools handlers={tools} field={box.field} roomId={box.roomId} hasCommands={hasCommands} />
         </Fragment>
         {children}
@@ -94,8 +104,8 @@ function usePasting(props: TextFieldProps) {
   const take = (field: Field, data: DataTransfer, isPlainText: boolean) => {
     const text = data.getData("text/plain") || data.getData("text/uri-list");
     if (text.length > PASTE_MAX) return onHugeText(text);
-    if (isPlainText) return pastePlainText(field, text);
     const target = { field, isExact: value.exact === true, onText };
+    if (isPlainText) return pastePlainText(target, text);
     pending.current = paste(target, { text, html: data.getData("text/html") })
       .then(setLeftOut)
       .finally(() => {

@@ -1,5 +1,4 @@
 import type { Room } from "@parley/client/browser";
-import { typedFormOf } from "@parley/protocol/text";
 import { useChat } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
 import { copyAndTell } from "../../ui/copy-button.tsx";
@@ -12,6 +11,7 @@ import { ChosenByKey } from "../../ui/menu-entry.tsx";
 import type { Closable } from "../../ui/modal.tsx";
 import { pathOf } from "../../ui/route.ts";
 import { Added } from "../additions.tsx";
+import { rememberCopy } from "../composer/copied-message.ts";
 import { type ActionProps, QuickReactions, useTools } from "./message-actions.tsx";
 import type { Popup } from "./message-acts.ts";
 import { Reactors } from "./reactors.tsx";
@@ -85,7 +85,7 @@ function useItems({ kind, message, room, anchor, acts, run }: MessagePopupProps)
       item("edit", "message.edit", () => acts.edit(message)),
     message.reactions.length > 0 &&
       item("people", "message.reactors", () => acts.open("reactors", message, anchor)),
-    body !== "" && item("copy", "message.copyText", () => copyAndTell(typedFormOf(message))),
+    body !== "" && item("copy", "message.copyText", () => copyAndTell(rememberCopy(message))),
     item("link", "message.copyLink", () => copyAndTell(location.origin + path)),
     <Added key="added" to="messageMenu" message={message} room={room} run={run} />,
     acts.isInRoom && acts.isMember && item("unread", "message.markUnread", markUnread),

@@ -7,6 +7,7 @@ import { findWrapping } from "prosemirror-transform";
 import { isLiteralCommand, typingRule } from "./inline-rules.ts";
 import { marks, nodes, schema } from "./schema.ts";
 import { toBlocks } from "./to-document.ts";
+import { itemNumbers } from "./to-text.ts";
 
 const kindOf = (node?: Syntax) => (typeof node === "object" ? node.kind : undefined);
 
@@ -60,7 +61,7 @@ function wrapLine(tr: Transaction, marker: string, type: NodeType, attrs?: Attrs
   return true;
 }
 
-/** Lists that touch are one list, with one count. */
+/** Lists that touch are one list, with one count, unless the second has a start of its own. */
 export function joinLists(tr: Transaction): void {
   const seams: number[] = [];
   tr.doc.descendants(({ type, attrs, isTextblock }, at, parent, index) => {
@@ -69,7 +70,16 @@ export function joinLists(tr: Transaction): void {
     if (isList && before?.type === type && before.attrs.type === attrs.type) seams.push(at);
     return !isTextblock;
   });
-  for (const at of seams.reverse()) tr.join(at);
+  for (const at of seams.reverse()) {
+    const { nodeBefore: above, nodeAfter: below } = tr.doc.resolve(at);
+    if (above?.type === nodes.ol && below?.firstChild?.attrs.value === null) {
+      // The halves of a list that was split have the same start.
+      const counted = [1, above.attrs.start, (itemNumbers(above).at(-1) ?? 0) + 1];
+      const { start } = below.attrs;
+      if (!counted.includes(start)) tr.setNodeAttribute(at + 1, "value", start);
+    }
+    tr.join(at);
+  }
 }
 
 /** From the end of a block of code to a new line below. Its last `count` characters go. */

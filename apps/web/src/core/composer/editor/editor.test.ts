@@ -1,25 +1,39 @@
 import {
   childrenOf,
+  lineOf,
   type MessageText,
   namedIn,
   normalize,
   parse,
+  plainTextOf,
   type Syntax,
   write,
 } from "@parley/protocol/text";
 import fc from "fast-check";
 import type { Node } from "prosemirror-model";
 import { type EditorState, Selection, TextSelection, type Transaction } from "prosemirror-state";
+import { CellSelection } from "prosemirror-tables";
 import { Transform } from "prosemirror-transform";
 import type { EditorView } from "prosemirror-view";
 import { expect, test } from "vitest";
 import { texts, trees } from "../../../../../../packages/protocol/test/trees.ts";
+import { pasteInBox } from "../box-pasting.ts";
+import { rememberCopy } from "../copied-message.ts";
+import { textBeforeCursor } from "../cursor.ts";
+import type { Field } from "../field.ts";
+import { readClipboard } from "../paste/clipboard.ts";
+import { paste } from "../pasting.ts";
+import { tokenOf } from "../suggest.ts";
+import { trimBody, withoutEmptyParts } from "../trimming.ts";
 import { withAddressMarks } from "./addresses.ts";
 import { removeStart, replaceDocument } from "./changes.ts";
+import { clipboardSerializer, copySlice } from "./copying.ts";
 import { FORMATS } from "./formats.ts";
 import { insertPlainText, insertTree } from "./insert.ts";
 import { KEYS } from "./keys.ts";
 import { setLink, toLinkUrl } from "./links.ts";
+import { toSourceText } from "./pasted-sources.ts";
+import { toCommandOrDocument, toCommandOrMessage } from "./slash-commands.ts";
 import { createState } from "./state.ts";
 import { toDocument } from "./to-document.ts";
 import { toMessage } from "./to-message.ts";
@@ -35,6 +49,8 @@ class Typist {
   readonly dispatch = (tr: Transaction) => {
     this.state = this.state.apply(tr);
   };
+  readonly field = { editor: this } as unknown as Field;
+  readonly readState = () => this.state;
 
   constructor(text: MessageText = { body: "" }) {
     this.state = createState(toDocument(text), (word) =>
@@ -73,6 +89,15 @@ class Typist {
     if (name === "link") this.dispatch(setLink(state, { text: "plan", url: "https://a.example" }));
     if (name === "Backspace" && $head.parentOffset > 0)
       this.dispatch(state.tr.delete(head - 1, head));
+  }
+
+  change(make: (state: EditorState) => Transaction) {
+    this.dispatch(make(this.state));
+    return true;
+  }
+
+  paste(text: string, html = "") {
+    return paste({ field: this.field, isExact: false, onText: () => {} }, { text, html });
   }
 
   get message() {
@@ -204,6 +229,25 @@ const seenByReaders = (text: MessageText) =>
       .join(""),
   );
 
+/** With empty lines and cells, languages, and each `@` that mentions nobody. */
+function structureOf(text: MessageText): string {
+  const describe = (node: Syntax): string => {
+    if (typeof node === "string") return node.replace(/\s/g, "");
+    if (node.kind === "table") {
+      const rows = node.children.flatMap(childrenOf).map(childrenOf);
+      const length = Math.max(...rows.map((cells) => cells.length));
+      const filled = rows.map((cells) =>
+        Array.from({ length }, (_, at) => childrenOf(cells[at]).map(describe).join("")),
+      );
+      return JSON.stringify(filled);
+    }
+    const inside = node.children.map(describe).join("");
+    if (["a", "strong", "em", "del", "code"].includes(node.kind)) return inside;
+    return `${node.kind}${node.kind === "pre" ? node.language : ""}{${inside}}`;
+  };
+  return plainTextOf(text).trim() === "" ? "" : normalize(parse(text)).map(describe).join("");
+}
+
 const named = [...Object.keys(KEYS), ...Object.keys(FORMATS), "link", "Left", "Left", "Shift-Left"];
 const withoutEmoji = (text: string) => text.replace(/[🎉\r\u2028]/gu, "x");
 const steps = fc.array(
@@ -223,11 +267,13 @@ test("after any keys, readers see what the editor showed, and each chip mentions
     for (const step of all) {
       if (typeof step === "string") typist.type(step);
       else if ("pasted" in step) typist.dispatch(insertPlainText(typist.state, step.pasted));
-      else typist.dispatch(insertTree(typist.state, step));
+      else typist.dispatch(insertTree(typist.state, step, ""));
     }
     const { doc } = typist.state;
     doc.check();
     expect(seenByReaders(typist.message)).toEqual(writtenLines(describeDocument(doc)));
+    const trimmed = { ...typist.message, body: trimBody(typist.message.body) };
+    expect(structureOf(trimmed)).toEqual(structureOf(typist.message));
     const { people } = namedIn(typist.message, (key) => key === "ann" || undefined);
     expect(people.length).toBeGreaterThanOrEqual(`${doc}`.split("chip").length - 1);
   });
@@ -244,6 +290,7 @@ test("opening any message and writing it anew changes nothing that readers see",
     const { state, message } = new Typist(text);
     state.doc.check();
     expect(seenByReaders(message)).toEqual(seenByReaders(text));
+    expect(structureOf(message)).toEqual(structureOf(text));
   });
   fc.assert(property, { numRuns: 1_000 });
 });
@@ -264,4 +311,200 @@ test("any draft replaces any other, and a sent message leaves what follows it", 
     expect(removeStart(both, state.doc) && both.doc.eq(next)).toBe(true);
   });
   fc.assert(property);
+});
+
+const asCode = (text: string) => `<div style="font-family:monospace;white-space:pre">${text}</div>`;
+
+test("whole lines from a code editor stay lines", async () => {
+  const typist = new Typist();
+  for (const line of ["DELETE -- old", "WHERE id"]) await typist.paste(`${line}\r\n`, asCode(line));
+  expect(typist.message.body).toBe("`DELETE -- old`\n`WHERE id`\n");
+});
+
+test("a paste between two words keeps its words, numbers and line ends, in either field", async () => {
+  const edge = fc.constantFrom("", " ", "\n", " \n", "\n\n");
+  const content = fc.constantFrom(
+    ["40", "<b>40</b>"],
+    ["40", "<span>40</span>"],
+    ["4035", "<s>40</s>35"],
+    ["*a*", "<p>*a*</p>"],
+    ["a\n- b", "<p>a<br>- b</p>"],
+    ["a # b", asCode("a # b")],
+    ["a\nb", asCode("a\nb")],
+    ["7. a\n8. b", "<ol start=7><li>a<li>b</ol>"],
+    ["7. a\n8. b", ""],
+    ["a\tb\nc\td", "<table><tr><td>a<td>b<tr><td>c<td>d</table>"],
+  );
+  const place = fc.constantFrom("", "- ", "1. ", "> ", "x|y\n-|-\n");
+  const property = fc.asyncProperty(
+    place,
+    edge,
+    content,
+    edge,
+    async (keys, before, [words, html], after) => {
+      fc.pre(!(keys.includes("|") && words.includes("\t")));
+      const text = before + words + after;
+      const typist = new Typist().type(`${keys}LR{Left}`);
+      await typist.paste(text, html);
+      const now = { text: `${keys}LR`, from: keys.length + 1, to: keys.length + 1 };
+      const tree = html ? readClipboard({ text, html }).tree : undefined;
+      const inBoxes = [false, true].map((isExact) => {
+        const { from, to, insert, exact } = pasteInBox(now, isExact, text, tree);
+        return { body: now.text.slice(0, from) + insert + now.text.slice(to), exact };
+      });
+      for (const sent of [typist.message, ...inBoxes]) {
+        expect(lineOf(sent).replace(/[~“”]/g, "")).toContain(words.replace(/\s/g, " "));
+        const [, left, right] = /L(\s*).*?(\s*)R/s.exec(plainTextOf(sent)) ?? [];
+        if (before) expect(left).toMatch(before === " " ? /\s/ : /\n/);
+        if (after) expect(right).toMatch(after === " " ? /\s/ : /\n/);
+        if (!text.includes("\n")) expect(plainTextOf(sent)).toContain(`L${text}R`);
+      }
+    },
+  );
+  await fc.assert(property, { numRuns: 1_000 });
+});
+
+test.each([
+  ["{bold}/dm ann a secret", "/dm ann **a secret**"],
+  ["\n/dm @ann, @bob hi{Mod-a}{italic}", "/dm @ann, @bob _hi_"],
+  ["/d{bold}m ann{bold} hi", "/dm ann hi"],
+  ["{bold}/deploy *a* b", "/deploy *a* b"],
+  ["{bold}/help", "/help"],
+  ["/help ", "/help "],
+  ["{code}/help", "`/help`"],
+  ["{bold}/etc/hosts", "**/etc/hosts**"],
+])("in the composer, %j gives %j", (keys, body) => {
+  expect(toCommandOrMessage(new Typist().type(keys).state.doc)).toEqual({ body });
+});
+
+test("commands are offered only where they would run", () => {
+  const tokenAfter = (keys: string) => tokenOf(textBeforeCursor(new Typist().type(keys).field));
+  expect(["{bold}/d", "- /d", "> /d", "- @a"].map(tokenAfter)).toEqual(["/d", "", "", "@a"]);
+});
+
+test("a command's arguments stay as they are, when pasted and when opened again", async () => {
+  const property = fc.asyncProperty(texts(8).map(withoutEmoji), async (text) => {
+    const typist = new Typist().type("/deploy ");
+    await typist.paste(text, asCode(text));
+    const command = { body: `/deploy ${text}` };
+    expect(toCommandOrMessage(typist.state.doc)).toEqual(command);
+    expect(toCommandOrMessage(toCommandOrDocument(command))).toEqual(command);
+  });
+  await fc.assert(property);
+});
+
+const SCRIPT = "# Deploy\nsteps:\n* name: *a* @ann\n  run: `b`\n\n\n> c";
+
+test.each([SCRIPT, "- a\n  b", "> a", "a\tb\nc\td", "# All\nall:\n\tcc *a*"])(
+  "pasted and made a block of code, %j keeps every sign",
+  async (text) => {
+    const typist = new Typist();
+    await typist.paste(text);
+    expect(plainTextOf(typist.type("{Mod-a}{codeBlock}").message).trimEnd()).toBe(text);
+  },
+);
+
+test("a block of code keeps the markers of what was typed", () => {
+  const { message } = new Typist().type("3. `a`\n{Tab}b{Mod-a}{codeBlock}");
+  expect(message.body).toBe("```\n3. `a`\n   1. b\n```");
+});
+
+test.each([1, 400])("a file has the signs of two pastes of %i scripts", async (count) => {
+  const text = `${SCRIPT}\nend\n`.repeat(count);
+  const typist = new Typist();
+  await typist.paste(text);
+  await typist.paste(text);
+  expect(toSourceText(typist.state, typist.state.doc.content, "typed")).toBe(text + text);
+});
+
+test("trimming keeps a table's empty corners", () => {
+  expect(["\n\ta\nb\t\n", "a \n", " \t\n"].map(trimBody)).toEqual(["\ta\nb\t", "a", ""]);
+});
+
+test.each([
+  ["Hi\n\n\nBye", { body: "Hi\n\nBye" }],
+  ["- a\n", { body: "- a" }],
+  ["- a\n{Tab}", { body: "- a" }],
+  ["a\n\n\nb{italic}c", { body: "a\n\n\nb__c__", exact: true }],
+])("for servers of 0.4.0, %j gives %j", (keys, text) => {
+  expect(withoutEmptyParts(new Typist().type(keys).message)).toEqual(text);
+});
+
+test.each([
+  ["> 100", "", "x\ty\n> 100\t", []],
+  ["- 5", "<b>other</b>", "x\ty\n- 5\t", ["formatting"]],
+  ["a", "<ul><li>a</ul>", "x\ty\n• a\t", ["formatting"]],
+  ["a\tb\tc\nd\te\tf\n", "", "x\ty\t\na\tb\tc\nd\te\tf", []],
+])("a cell takes %j", async (text, html, cells, leftOut) => {
+  const typist = new Typist().type("x|y\n-|-\n");
+  expect(await typist.paste(text, html)).toEqual(leftOut);
+  expect(plainTextOf(typist.message)).toBe(cells);
+  expect(seenByReaders(typist.message)).toEqual(writtenLines(describeDocument(typist.state.doc)));
+});
+
+test("copied cells fill selected cells, and those beyond", async () => {
+  const typist = new Typist({ body: "a|b\n-|-\nc|d" });
+  typist.change(({ tr, doc }) => tr.setSelection(CellSelection.create(doc, 2, 19)));
+  const { selection } = typist.state;
+  typist.change(({ tr, doc }) => tr.setSelection(CellSelection.create(doc, 7, 19)));
+  await typist.paste(copySlice(selection.content(), selection.$from), "<table data-pm-slice>");
+  expect(plainTextOf(typist.message)).toBe("a\ta\tb\nc\tc\td");
+});
+
+test.each(["1. a\n\n", "1. a\n", "1. a", "1. "])(
+  "after %j, a pasted list keeps its numbers",
+  async (keys) => {
+    const typist = new Typist().type(keys);
+    await typist.paste("7. g\n8. h");
+    expect(lineOf(typist.message)).toContain("7. g 8. h");
+  },
+);
+
+function toHtml(node: Node): string {
+  const render = (spec: unknown, inside: string): string => {
+    if (!Array.isArray(spec)) return spec === 0 ? inside : `${spec}`;
+    const [tag, ...rest] = spec;
+    const attributes = Object.entries(rest[0]?.constructor === Object ? rest.shift() : {})
+      .filter(([, value]) => value !== null && value !== undefined)
+      .map(([name, value]) => ` ${name}="${value}"`);
+    return `<${tag}${attributes.join("")}>${rest.map((one) => render(one, inside)).join("")}</${tag}>`;
+  };
+  const { nodes, marks } = clipboardSerializer;
+  return node.marks.reduceRight(
+    (inside, mark) => render(marks[mark.type.name]?.(mark, true), inside),
+    node.text ?? render(nodes[node.type.name]?.(node) ?? 0, node.children.map(toHtml).join("")),
+  );
+}
+
+test("a copied draft keeps its structure as plain text, and in another tab", async () => {
+  const body = "3. **a** @ann [b](https://b.example).\n\n- [x] c\n- [ ] d\n\n> e\n\nf|g\n-|-\nh|i";
+  const { state, message } = new Typist({ body }).type("{Mod-a}");
+  const text = copySlice(state.selection.content(), state.selection.$from);
+  expect(text).toBe("3. a @ann b <https://b.example>.\n- [x] c\n- [ ] d\n> e\nf\tg\nh\ti\n");
+  const other = new Typist();
+  expect(await other.paste(text, toHtml(state.doc))).toEqual([]);
+  expect(other.message).toEqual(message);
+});
+
+test.each([
+  [1, "c"],
+  [3, "2. b\n3. c"],
+])("the last %i places of a list are copied as %j", (count, text) => {
+  const { selection } = new Typist().type(`1. a\nb\nc${"{Shift-Left}".repeat(count)}`).state;
+  expect(copySlice(selection.content(), selection.$from)).toBe(text);
+});
+
+test("the copied text of an exact message pastes as that message", async () => {
+  const message = { body: "~~40~~35 \\*a\\*", exact: true };
+  const typist = new Typist();
+  await typist.paste(rememberCopy(message));
+  expect(typist.message).toEqual(message);
+});
+
+test("plain text means the same in an exact box, whose flag goes with its text", () => {
+  const text = String.raw`\\server\share __init__ www.a.example`;
+  const now = { text: "~~40~~35\n\n", from: 10, to: 10 };
+  const { insert: body, exact } = pasteInBox(now, true, text);
+  expect(parse({ body, exact }).slice(1)).toEqual(parse(text));
+  expect(pasteInBox({ ...now, from: 0 }, true, text)).toMatchObject({ insert: text, exact: false });
 });

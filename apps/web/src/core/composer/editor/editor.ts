@@ -1,7 +1,7 @@
 // The editor in a browser: ProseMirror's view, and the message that its document stands for.
 import { type MessageText, parse, textIn } from "@parley/protocol/text";
 import { closeHistory, redo, undo } from "prosemirror-history";
-import type { Node, Slice } from "prosemirror-model";
+import type { Node } from "prosemirror-model";
 import {
   AllSelection,
   type Command,
@@ -13,12 +13,16 @@ import { Transform } from "prosemirror-transform";
 import { type EditorProps, EditorView } from "prosemirror-view";
 import { locale } from "../../../text/locale.ts";
 import { retryImport } from "../../../ui/retry-import.ts";
+import { withoutEmptyParts } from "../trimming.ts";
 import { finishTypedBlock } from "./block-rules.ts";
 import { removeStart, replaceDocument } from "./changes.ts";
 import type { FindLabel } from "./chips.ts";
+import { clipboardSerializer, copySlice } from "./copying.ts";
 import { decorationsOf } from "./decorations.ts";
 import { insertPlainText } from "./insert.ts";
+import { toSourceText } from "./pasted-sources.ts";
 import { nodes } from "./schema.ts";
+import { toCommandOrDocument, toCommandOrMessage } from "./slash-commands.ts";
 import { createState } from "./state.ts";
 import { toDocument } from "./to-document.ts";
 import { toMessage } from "./to-message.ts";
@@ -26,6 +30,8 @@ import { toMessage } from "./to-message.ts";
 export interface EditorOptions {
   readonly onText: (text: MessageText) => void;
   readonly isReadOnly: () => boolean;
+  readonly hasCommands: boolean;
+  readonly canBeExact: () => boolean;
   readonly findLabel: FindLabel;
 }
 
@@ -33,14 +39,6 @@ export interface EditorOptions {
 export const EDITOR_UPDATE = "editorupdate";
 
 export const importTables = () => retryImport(() => import("./on-demand/tables.ts"));
-
-/** What was last copied from any editor of this page. It is pasted as it was, with its chips. */
-let copied: { readonly text: string; readonly slice: Slice } | undefined;
-
-export function findOwnCopy(text: string, html: string): Slice | undefined {
-  const isOwn = html.includes("data-pm-slice") && copied?.text === text.replaceAll("\r", "");
-  return isOwn ? copied?.slice : undefined;
-}
 
 export class Editor {
   readonly view: EditorView;
@@ -111,6 +109,13 @@ export class Editor {
     this.#update(state);
   }
 
+  /** All of the text, for a file. */
+  toFileText(): string {
+    const { state } = this.view;
+    const isAsOpened = this.text === this.#opened.text && !this.text.exact;
+    return isAsOpened ? this.text.body : toSourceText(state, state.doc.content, "typed");
+  }
+
   /** Whether Enter belongs to a block of code, or begins one. */
   isInCodeBlock(): boolean {
     const state = this.readState();
@@ -125,7 +130,7 @@ export class Editor {
   /** The message that Enter ends: all that follows those that are held already. */
   hold(): MessageText {
     const rest = this.#withoutHeld() ?? toDocument({ body: "" });
-    const text = this.isSending ? toMessage(rest) : this.text;
+    const text = this.isSending ? this.#toMessage(rest) : this.text;
     if (!this.isSending || text.body !== "") this.#held.push(rest);
     return text;
   }
@@ -153,7 +158,13 @@ export class Editor {
     // A held message must stay as it is, to be found again.
     const findLabel = (word: string) =>
       this.isSending ? undefined : this.#options.findLabel(word);
-    return createState(toDocument(text), findLabel);
+    const doc = this.#options.hasCommands ? toCommandOrDocument(text) : toDocument(text);
+    return createState(doc, findLabel);
+  }
+
+  #toMessage(doc: Node): MessageText {
+    const text = this.#options.hasCommands ? toCommandOrMessage(doc) : toMessage(doc);
+    return this.#options.canBeExact() ? text : withoutEmptyParts(text);
   }
 
   #apply(tr: Transaction): void {
@@ -162,7 +173,7 @@ export class Editor {
     const state = tr.docChanged && this.#options.isReadOnly() ? before : before.apply(tr);
     this.#update(state);
     if (state.doc === before.doc) return;
-    this.text = state.doc.eq(this.#opened.doc) ? this.#opened.text : toMessage(state.doc);
+    this.text = state.doc.eq(this.#opened.doc) ? this.#opened.text : this.#toMessage(state.doc);
     this.#options.onText(this.text);
     this.view.dom.dispatchEvent(new Event("input", { bubbles: true }));
   }
@@ -225,10 +236,8 @@ const PROPS: EditorProps = {
   // "Select all" from the browser's menu.
   createSelectionBetween: (_, { pos: anchor, doc }, { pos: head }) =>
     anchor === 0 && head === doc.content.size ? new AllSelection(doc) : null,
-  clipboardTextSerializer(slice) {
-    copied = { text: slice.content.textBetween(0, slice.content.size, "\n"), slice };
-    return copied.text;
-  },
+  clipboardSerializer,
+  clipboardTextSerializer: (slice, { state }) => copySlice(slice, state.selection.$from),
 };
 
 const EVENTS: EditorProps["handleDOMEvents"] = {

@@ -2,10 +2,11 @@
 import { chainCommands, toggleMark, wrapIn } from "prosemirror-commands";
 import type { MarkType, NodeRange, NodeType } from "prosemirror-model";
 import { liftListItem, wrapInList } from "prosemirror-schema-list";
-import { type Command, type EditorState, TextSelection } from "prosemirror-state";
+import { AllSelection, type Command, type EditorState, TextSelection } from "prosemirror-state";
 import { liftTarget } from "prosemirror-transform";
 import { leaveCode } from "./block-rules.ts";
 import { turnCodeIntoLines } from "./keys.ts";
+import { toSourceText } from "./pasted-sources.ts";
 import { marks, nodes, schema } from "./schema.ts";
 
 interface Format {
@@ -81,9 +82,11 @@ const endCode: Command = ({ selection: { $head, empty }, tr }, dispatch) => {
 };
 
 const turnLinesIntoCode: Command = (state, dispatch) => {
-  const range = rangeWithin(state, nodes.doc, nodes.blockquote, nodes.li, nodes.table);
+  const inner =
+    state.selection instanceof AllSelection ? [] : [nodes.blockquote, nodes.li, nodes.table];
+  const range = rangeWithin(state, nodes.doc, ...inner);
   if (range === null || range.parent.type === nodes.table) return false;
-  const text = state.doc.textBetween(range.start, range.end, "\n");
+  const text = toSourceText(state, state.doc.slice(range.start, range.end).content, "unfenced");
   const blocks = [nodes.pre.create(null, text === "" ? null : schema.text(text))];
   if (range.parent.type === nodes.li && range.startIndex === 0) blocks.unshift(nodes.line.create());
   const tr = state.tr.replaceWith(range.start, range.end, blocks);
@@ -103,7 +106,10 @@ export const FORMATS = {
     isActive: (state) => rangeWithin(state, nodes.blockquote) !== null,
   },
   codeBlock: {
-    toggle: onSelectedText(chainCommands(endCode, turnCodeIntoLines, turnLinesIntoCode)),
+    toggle: chainCommands(
+      onSelectedText(chainCommands(endCode, turnCodeIntoLines)),
+      turnLinesIntoCode,
+    ),
     isActive: (state) => selectedText(state).$head.parent.type === nodes.pre,
   },
 } satisfies Record<string, Format>;

@@ -1,18 +1,32 @@
 // Puts what is pasted, dropped or dictated in the selection's place.
-import { parse, parseInline, type Syntax } from "@parley/protocol/text";
+import { LIMITS } from "@parley/client/browser";
+import { kindOf, parse, parseInline, type Syntax } from "@parley/protocol/text";
 import { Fragment, type Node, Slice } from "prosemirror-model";
 import { type EditorState, Selection, type Transaction } from "prosemirror-state";
+import { bytesOf } from "../../../ui/format.ts";
 import { mapLines, withoutAddressMarks } from "./addresses.ts";
+import { fillCells, isInCell } from "./fill-cells.ts";
 import { isLiteralCommand } from "./inline-rules.ts";
-import { marks, nodes } from "./schema.ts";
-import { emptyLinesAtEnd, toBlocks, toLines, withLineToGoOn } from "./to-document.ts";
+import { pastedSources } from "./pasted-sources.ts";
+import { marks, nodes, schema } from "./schema.ts";
+import { canBeginCommand } from "./slash-commands.ts";
+import { toBlocks, toLines, withLineToGoOn } from "./to-document.ts";
 
 export function isInCode({ selection: { $from }, storedMarks }: EditorState): boolean {
   return $from.parent.type === nodes.pre || !!marks.code.isInSet(storedMarks ?? $from.marks());
 }
 
-/** Whether the cursor is in code, also in code whose backticks are still open. */
+/** Such a text will be a file, so its marks are not read. */
+export const isTooLong = (text: string): boolean => bytesOf(text) > LIMITS.bodyBytesMax;
+
+function isInCommand({ doc, selection }: EditorState, added = ""): boolean {
+  const text = doc.textBetween(0, selection.from, "\n") + added;
+  return isLiteralCommand(text) && (selection.from === 0 || canBeginCommand(doc.child(0)));
+}
+
+/** Whether the cursor is in a command's arguments or in code, even if its backticks are open. */
 export function takesTextOnly(state: EditorState): boolean {
+  if (isInCommand(state)) return true;
   const { parent, parentOffset } = state.selection.$from;
   const last = parseInline(parent.textBetween(0, parentOffset)).at(-1);
   return isInCode(state) || (typeof last === "string" && /(?<![^\s(])`+[^`]*$/.test(last));
@@ -23,7 +37,6 @@ export function insertPlainText(state: EditorState, given: string): Transaction 
   const text = given.replace(/\r\n?/g, "\n");
   const {
     selection: { $from, empty },
-    doc,
     tr,
   } = state;
   if ($from.parent.type === nodes.pre) return tr.insertText(text);
@@ -34,27 +47,66 @@ export function insertPlainText(state: EditorState, given: string): Transaction 
     tr.delete($from.start(), $from.end());
     return tr.setNodeMarkup($from.before(), nodes.pre, { language }).insertText(text);
   }
-  const isCommand = isLiteralCommand(doc.textBetween(0, $from.pos, "\n") + text);
-  if (takesTextOnly(state) || isCommand || text.trim() === "")
+  if (takesTextOnly(state) || isInCommand(state, text) || isTooLong(text) || text.trim() === "")
     return insertBlocks(tr, toLines([text]));
-  // In the middle of a line, a dash begins no list.
-  if (isOneLine && $from.parentOffset > 0) return insertBlocks(tr, toLines(parseInline(text)));
-  const above = emptyLinesAtEnd(text.slice(0, text.search(/\S/)));
-  return insertBlocks(tr, [...above, ...toBlocksFor(tr, parse(text)), ...emptyLinesAtEnd(text)]);
+  // In the middle of a line, and in a cell, a dash begins no list.
+  if ((isOneLine && $from.parentOffset > 0) || isInCell(state.selection))
+    return insertBlocks(tr, toLines(parseInline(text)), text);
+  return insertTree(state, parse(text), text);
 }
 
-export function insertTree({ tr }: EditorState, tree: Syntax[]): Transaction {
-  return insertBlocks(tr, toBlocksFor(tr, tree));
+/** `text` is the clipboard's plain text, which the tree was read from unless `isFromHtml`. */
+export function insertTree(
+  { tr, selection }: EditorState,
+  tree: Syntax[],
+  text: string,
+  isFromHtml = false,
+): Transaction {
+  if (!isInCell(selection))
+    return insertBlocks(tr, withEdges(toBlocks(tree), text), isFromHtml ? undefined : text);
+  const [table] = tree.length === 1 && kindOf(tree[0]) === "table" ? toBlocks(tree) : [];
+  if (table) return fillCells(tr, mapLines(table, withoutAddressMarks).children);
+  // A cell holds only lines.
+  return insertBlocks(tr, withEdges(toBlocks([{ kind: "p", children: tree }]), text));
 }
 
-/** A cell holds only lines. */
-function toBlocksFor({ selection }: Transaction, tree: Syntax[]): Node[] {
-  const isInCell = selection.$from.node(-1)?.type.spec.tableRole !== undefined;
-  return toBlocks(isInCell ? [{ kind: "p", children: tree }] : tree);
+/** For what was copied from an editor. */
+export function insertSlice({ tr, selection }: EditorState, slice: Slice): Transaction {
+  const { childCount, firstChild, content } = slice.content;
+  const rows = childCount === 1 && firstChild?.type === nodes.table ? firstChild.children : content;
+  const areCells = slice.openStart <= 1 && rows[0]?.type === nodes.tr;
+  return areCells && isInCell(selection) ? fillCells(tr, rows) : tr.replaceSelection(slice);
 }
 
-function insertBlocks(tr: Transaction, converted: readonly Node[]): Transaction {
+/** The spaces and line ends around a text. A tree lacks them, but they keep words apart. */
+export function edgesOf(text: string): { before: string; after: string } {
+  const rest = text.trimStart();
+  const before = text.slice(0, text.length - rest.length);
+  return { before, after: rest.slice(rest.trimEnd().length) };
+}
+
+function withEdges(blocks: readonly Node[], text: string): Node[] {
+  const { before, after } = edgesOf(text);
+  if (blocks.length === 0) return text === "" ? [] : toLines([text]);
+  const above = before.split("\n");
+  const indent = above.pop();
+  const [space, ...below] = after.split("\n");
+  const spaced = blocks.map((block, at) => {
+    if (block.type !== nodes.line) return block;
+    let { content } = block;
+    if (at === 0 && indent && !/^\s/.test(block.textContent))
+      content = Fragment.from(schema.text(indent)).append(content);
+    if (at === blocks.length - 1 && space && !/\s$/.test(block.textContent))
+      content = content.append(Fragment.from(schema.text(space)));
+    return block.copy(content);
+  });
+  const toLine = (line: string) => toLines([line]);
+  return [...above.flatMap(toLine), ...spaced, ...below.flatMap(toLine)];
+}
+
+function insertBlocks(tr: Transaction, converted: readonly Node[], source?: string): Transaction {
   const given = converted.map((block) => mapLines(block, withoutAddressMarks));
+  if (source) tr.setMeta(pastedSources, { source, blocks: Fragment.from(given) });
   const [first] = given;
   if (first === undefined) return tr;
   const isLine = (block?: Node | null) => block?.type === nodes.line;

@@ -9,13 +9,21 @@ import { BLOCK_RULES, joinLists } from "./block-rules.ts";
 import { type FindLabel, updateChips } from "./chips.ts";
 import { INLINE_RULES, lastFormatted } from "./inline-rules.ts";
 import { KEYS } from "./keys.ts";
+import { pastedSources } from "./pasted-sources.ts";
 
 /** The cursor is at the end. */
 export function createState(doc: Node, findLabel: FindLabel): EditorState {
   const { tr } = EditorState.create({ doc });
   updateChips(tr, findLabel);
   const rules = inputRules({ rules: [...INLINE_RULES, ...BLOCK_RULES] });
-  const plugins = [history(), lastFormatted, rules, keymap(KEYS), matchReaders(findLabel)];
+  const plugins = [
+    history(),
+    lastFormatted,
+    pastedSources,
+    rules,
+    keymap(KEYS),
+    matchReaders(findLabel),
+  ];
   return EditorState.create({ doc: tr.doc, selection: Selection.atEnd(tr.doc), plugins });
 }
 

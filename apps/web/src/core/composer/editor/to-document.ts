@@ -16,7 +16,7 @@ export function toBlocks(tree: readonly Syntax[]): Node[] {
 }
 
 /** A tree has none, but whoever goes on writing expects them. */
-export function emptyLinesAtEnd(text: string): Node[] {
+function emptyLinesAtEnd(text: string): Node[] {
   const ends = text.slice(text.trimEnd().length).split("\n").slice(1);
   return ends.map(() => nodes.line.create());
 }

@@ -21,6 +21,7 @@ export interface Pasted {
   /** Blocks. Words from within a line are one paragraph. */
   readonly tree: Syntax[];
   readonly leftOut: readonly LeftOut[];
+  readonly isFromHtml?: boolean;
 }
 
 /** More than a message holds, since hidden text and the line ends between tags count. */
@@ -34,7 +35,7 @@ export function readClipboard(clipboard: Clipboard): Pasted {
   const { html } = clipboard;
   const text = clipboard.text.replace(/\r\n?/g, "\n");
   // No message can hold it, so it is not worth parsing.
-  if (text.length > LIMITS.bodyBytesMax)
+  if (bytesOf(text) > LIMITS.bodyBytesMax)
     return { tree: [{ kind: "p", children: [text] }], leftOut: html ? ["formatting"] : [] };
   if (html === "") return { tree: readPlainText(text), leftOut: [] };
   const root = parseHtml(html);
@@ -47,13 +48,24 @@ export function readClipboard(clipboard: Clipboard): Pasted {
       return { tree: readPlainText(text), leftOut: ["formatting"] };
     const copied = normalize(withoutAddedText(tree));
     const isWhole =
-      keepsText(copied, text) || (/<t[dh]\b/i.test(html) && keepsText(copied, unquoteCells(text)));
-    if (isWhole && fitsInMessage(copied)) return { tree: normalize(tree), leftOut };
+      keepsText(copied, text) ||
+      keepsText(copied, withoutAddresses(text, copied)) ||
+      (/<t[dh]\b/i.test(html) && keepsText(copied, unquoteCells(text)));
+    if (isWhole && fitsInMessage(copied))
+      return { tree: normalize(tree), leftOut, isFromHtml: true };
     for (const one of leftOut) lost.add(one);
     // Some browsers copy a page's address as a link with its title.
     if (tree.some(isFormatted) && !/^https?:\S+$/.test(text)) lost.add("formatting");
   }
   return { tree: readPlainText(text), leftOut: [...lost] };
+}
+
+/** In plain text, the editor and mail programs follow a link's words with its address. */
+function withoutAddresses(text: string, tree: readonly Syntax[]): string {
+  const urlsIn = (node: Syntax): string[] =>
+    typeof node === "string" ? [] : node.kind === "a" ? [node.url] : node.children.flatMap(urlsIn);
+  const urls = new Set(tree.flatMap(urlsIn));
+  return text.replace(/ ?<([^\s<>]+)>/g, (all, url: string) => (urls.has(url) ? "" : all));
 }
 
 function readPlainText(text: string): Syntax[] {
