@@ -5,7 +5,6 @@ import {
   namedIn,
   normalize,
   parse,
-  plainTextOf,
   type Syntax,
   write,
 } from "@parley/protocol/text";
@@ -16,7 +15,7 @@ import { CellSelection } from "prosemirror-tables";
 import { Transform } from "prosemirror-transform";
 import type { EditorView } from "prosemirror-view";
 import { expect, test } from "vitest";
-import { texts, trees } from "../../../../../../packages/protocol/test/trees.ts";
+import { plainTextOf, texts, trees } from "../../../../../../packages/protocol/test/trees.ts";
 import { pasteInBox } from "../box-pasting.ts";
 import { rememberCopy } from "../copied-message.ts";
 import { textBeforeCursor } from "../cursor.ts";
