@@ -7,13 +7,13 @@ const BASE_MS_MAX = 800;
 /** How far a slower answer without a queue raises the base time. The route may have changed. */
 const BASE_GAIN = 1 / 8;
 /** Room for more than this part of a step is rounded up, or a small window would never grow. */
-const STEP_PART_MIN = 1 / 4;
+const STEP_PART_MIN = 1 / 6;
 
 export interface WindowBounds {
   /** The smallest window, and the unit of all others. */
   readonly step: number;
   readonly max: number;
-  /** The queueing delay that is always allowed. A long route allows half of its base time. */
+  /** The queueing delay that is always allowed. A long route allows a third of its base time. */
   readonly queueMs: number;
 }
 
@@ -67,7 +67,7 @@ export class CongestionWindow {
     this.baseMs = Math.min(this.baseMs, tookMs);
     if (ahead === 0 && this.size === step) this.baseMs += (tookMs - this.baseMs) * BASE_GAIN;
     if (isBaseUnsure) return;
-    const factor = Math.min(2, (this.baseMs + Math.max(queueMs, this.baseMs / 2)) / tookMs);
+    const factor = Math.min(2, (this.baseMs + Math.max(queueMs, this.baseMs / 3)) / tookMs);
     const wanted = (factor * (ahead + amount)) / step;
     const change =
       factor >= 1

@@ -31,7 +31,7 @@ test.each([
   // Round trip, time for a chunk, the least chunks a second, the longest queue.
   [200, 1, 120, 50],
   [600, 1, 40, 50],
-  [200, 20, 47, 140],
+  [200, 20, 46, 100],
   [200, 500, 1.6, 500],
   [200, 2_000, 0.45, 0],
 ])(
