@@ -8,7 +8,7 @@ import { type DistantCluster, IDS } from "./distant-cluster.ts";
 const JITTER = 0.1;
 const PAUSE_MS = 800;
 const STEADY_MS = 3_000;
-const REST_MS = 250;
+const REST_MS = 1_000;
 const SAMPLE_MS = 5_000;
 
 /** By the titles of their rows. Numbers also get ratios, so counts are strings. */
@@ -105,7 +105,8 @@ async function failOver(
   while (gapsMs.length < times) {
     await sleep(STEADY_MS);
     await inTurn(async () => {
-      // Another cluster's node may still be starting. Chance spreads the faults between heartbeats.
+      // The node that another cluster has just restarted is busy for a moment, which would slow
+      // this failover. Chance spreads the faults between heartbeats.
       await sleep(REST_MS * (1 + Math.random()));
       const { leader, term } = await cluster.agreement();
       const survivors = allBut(leader);
@@ -115,8 +116,8 @@ async function failOver(
       gapsMs.push((Math.min(...(await Promise.all(acknowledged))) - struckNs) / 1e6);
       terms.push((await cluster.agreement(survivors)).term - term);
       await fault.mend(cluster, leader);
+      await cluster.agreement();
     });
-    await cluster.agreement();
   }
   const last = await cluster.agreement();
   return {
