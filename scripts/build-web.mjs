@@ -16,6 +16,7 @@ const BUILDS = [
     args: ["node_modules/vite/bin/vite.js", "build", "--config", "apps/web/vite.config.ts"],
     sources: [
       "scripts/build-web.mjs",
+      "apps/web/codec-plugin.ts",
       "apps/web/index.html",
       "apps/web/language-plugin.ts",
       "apps/web/package.json",

@@ -7,6 +7,7 @@ import { brotliCompress, constants, gzipSync } from "node:zlib";
 import react from "@vitejs/plugin-react";
 import subsetFont from "subset-font";
 import { defineConfig, type Plugin } from "vite";
+import { trimmedCodecs } from "./codec-plugin.ts";
 import { LANGUAGE_FILE, languageFiles } from "./language-plugin.ts";
 
 /** Apps' views, manifests and installs. The worker stores them only for a team with bots. */
@@ -94,14 +95,32 @@ function trimmedFont(): Plugin {
   };
 }
 
+/**
+ * Values are formatted before they reach a text, so none has an ICU skeleton, such as `::yMd`.
+ * Their parser is left out, and a translation with one counts as broken.
+ */
+function withoutSkeletons(): Plugin {
+  const calls = /(?<=[=?] )(?:getBestPattern|parse(?:DateTime|Number)Skeleton\w*)\(/g;
+  const refusal = 'function refuseSkeleton() { throw new Error("the page reads no skeletons"); }';
+  return {
+    name: "parley-without-skeletons",
+    transform: {
+      filter: { id: /\/icu-messageformat-parser\/index\.js/ },
+      handler: (code) => `${code.replace(calls, "refuseSkeleton(")}\n${refusal}`,
+    },
+  };
+}
+
 export default defineConfig({
   root: import.meta.dirname,
   logLevel: "warn",
   plugins: [
     standaloneWorker(),
+    trimmedCodecs(),
     react(),
     languageFiles(),
     trimmedFont(),
+    withoutSkeletons(),
     listOfFiles(),
     packedFiles(),
   ],

@@ -1,6 +1,10 @@
 // Pictures are detected by content, never by name, and must fit in memory once decoded.
 import { LIMITS } from "@parley/client/browser";
-import { imageSize } from "image-size";
+import { GIF } from "image-size/types/gif";
+import { HEIF } from "image-size/types/heif";
+import { JPG } from "image-size/types/jpg";
+import { PNG } from "image-size/types/png";
+import { WEBP } from "image-size/types/webp";
 
 /** SVG is left out because it can run scripts. */
 const SHOWN: Readonly<Record<string, string>> = {
@@ -10,6 +14,8 @@ const SHOWN: Readonly<Record<string, string>> = {
   webp: "image/webp",
   avif: "image/avif",
 };
+/** The library's own list would add the readers of many other formats to the page. */
+const READERS = Object.entries({ png: PNG, jpg: JPG, gif: GIF, webp: WEBP, heif: HEIF });
 /** A decoded pixel takes 4 bytes. Previews may be no larger than the ones this page makes. */
 const PIXELS_MAX = { preview: 640 * 640, unasked: 70_000_000, whole: 70_000_000 };
 /** Phones take JPEGs of up to 200 megapixels. */
@@ -23,10 +29,23 @@ export interface Picture {
   readonly height: number;
 }
 
+/** Of several images in one file, the largest counts. Throws if it can't be read. */
+function readHeader(bytes: Uint8Array): { type: string; width: number; height: number } {
+  const found = READERS.find(([, reader]) => reader.validate(bytes));
+  if (found === undefined) throw new Error("unknown format");
+  const [format, reader] = found;
+  const { type = format, images = [], ...first } = reader.calculate(bytes);
+  const { width, height } = images.reduce(
+    (largest, one) => (one.width * one.height > largest.width * largest.height ? one : largest),
+    first,
+  );
+  return { type, width, height };
+}
+
 /** Undefined if it is not a picture or is too large. Never throws. */
 export function pictureOf(bytes: Uint8Array, what: Use = "whole"): Picture | undefined {
   try {
-    const { type = "", width, height } = imageSize(bytes);
+    const { type, width, height } = readHeader(bytes);
     const mediaType = SHOWN[type];
     const most = type === "jpg" && what === "whole" ? PHOTO_PIXELS_MAX : PIXELS_MAX[what];
     const isShown = mediaType !== undefined && width > 0 && height > 0;
@@ -42,7 +61,7 @@ export function whyNotShown(bytes: Uint8Array): "heic" | "large" | "tooLarge" | 
     return "heic";
   if (pictureOf(bytes) !== undefined) return "large";
   try {
-    const { type = "", width, height } = imageSize(bytes);
+    const { type, width, height } = readHeader(bytes);
     return type in SHOWN && width * height > 0 ? "tooLarge" : "noPicture";
   } catch {
     return "noPicture";
