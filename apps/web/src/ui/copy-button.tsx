@@ -7,7 +7,8 @@ import { Button } from "./parts.tsx";
 import { toast } from "./toast.tsx";
 
 interface CopyButtonProps {
-  readonly text: string;
+  /** A function is called at the click. */
+  readonly text: string | (() => string);
   readonly label: string;
   readonly className?: string;
   /** Finds the element to select if copying fails. */
@@ -22,7 +23,7 @@ export async function copyAndTell(text: string): Promise<void> {
 export function CopyButton({ text, label, className, shownIn }: CopyButtonProps) {
   const [said, setSaid] = useState("");
   const copy = async (button: HTMLElement) => {
-    if (await isCopied(text)) return setSaid(t("copy.done"));
+    if (await isCopied(typeof text === "string" ? text : text())) return setSaid(t("copy.done"));
     const shown = shownIn?.(button);
     if (shown) select(shown);
     setSaid(shown ? t("copy.selected", { keys: keyNames("Ctrl C") }) : t("copy.failed"));

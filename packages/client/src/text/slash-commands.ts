@@ -12,7 +12,7 @@ export const COMMAND_SYNTAX = {
   person: /^@?(\S+)$/,
   // "ann, bob is leaving" must not reach bob. Completion leaves a space before the comma.
   // "@ann @bob hi" could be meant for one or for both.
-  peopleText: /^([^\s,]+(?: ?,(?: +@)?[^\s,]+)*)(?:\s+([^\s,@].*))?$/s,
+  peopleText: /^([^\s,]+(?: ?,(?: +@)?[^\s,]+)*)(?:\s+?((?:(?<=\n)\t+)?[^\s,@].*))?$/s,
   status: /^(.*)$/,
 } as const;
 
@@ -26,8 +26,18 @@ export interface TypedCommand {
 
 /** Splits a line that begins with a slash. */
 export function typedCommand(line: string): TypedCommand {
-  const [, word = "", rest = ""] = /^\/(\S*)\s*(.*)$/s.exec(line.trim()) ?? [];
-  return { word, name: word.toLowerCase(), rest };
+  const [, word = "", rest = ""] = /^\/(\S*)(.*)$/s.exec(line.trimStart()) ?? [];
+  return { word, name: word.toLowerCase(), rest: trimArguments(rest) };
+}
+
+/** Tabs at the edges of several lines stay, because they stand for a table's empty cells. */
+function trimArguments(text: string): string {
+  const trimmed = text.trim();
+  if (!trimmed.includes("\n")) return trimmed;
+  const start = text.length - text.trimStart().length;
+  const [before = ""] = /(?<=\n)\t+$/.exec(text.slice(0, start)) ?? [];
+  const [after = ""] = /^\t+/.exec(text.slice(start + trimmed.length)) ?? [];
+  return before + trimmed + after;
 }
 
 /** Commands that only shape a message. A bot's command of the same name goes first. */

@@ -74,7 +74,8 @@ export async function runCommand(
     named(await botCommandsIn(context.chat, context.room.id));
   const shaped = found ? undefined : TEXT_COMMANDS.get(name)?.(rest);
   if (shaped === "") return { kind: "problem", text: t("command.meWhat") };
-  if (shaped !== undefined) return typed.exact ? shapeTree(name, parse(message)) : { body: shaped };
+  const needsTree = typed.exact || rest.includes("\t");
+  if (shaped !== undefined) return needsTree ? shapeTree(name, parse(message)) : { body: shaped };
   const line = found?.syntax === "peopleText" ? message.body : rest;
   const args = found && COMMAND_SYNTAX[found.syntax].exec(line);
   if (!found || !args) {
@@ -87,7 +88,7 @@ export async function runCommand(
   return { kind: "done", text: typeof result === "string" ? result : "" };
 }
 
-/** As `TEXT_COMMANDS`, whose marks would mean something else in an exact text. */
+/** As `TEXT_COMMANDS`, whose marks would mean something else in an exact text or among cells. */
 function shapeTree(name: string, tree: Syntax[]): MessageText {
   const paragraphs = tree.filter((block) => typeof block !== "string" && block.kind === "p");
   const lines = paragraphs.map(childrenOf);

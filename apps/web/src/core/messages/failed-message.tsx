@@ -1,5 +1,4 @@
 import type { OutboxItem } from "@parley/client/browser";
-import { typedFormOf } from "@parley/protocol/text";
 import type { Chat } from "../../chat/chat.ts";
 import { savedDraft } from "../../chat/local-storage.ts";
 import { isHopeless } from "../../chat/network.ts";
@@ -7,6 +6,7 @@ import { useChat } from "../../ui/chat-context.ts";
 import { CopyButton } from "../../ui/copy-button.tsx";
 import { useProblemText } from "../../ui/hooks.ts";
 import { Alert, Button, QuietButton } from "../../ui/parts.tsx";
+import { rememberCopy } from "../composer/copied-message.ts";
 import { t } from "./texts.ts";
 
 interface FailedActsProps {
@@ -33,7 +33,7 @@ export function FailedActs({ item, onRewritten }: FailedActsProps) {
         }}
       />
       <CopyButton
-        text={typedFormOf(item)}
+        text={() => rememberCopy(item)}
         label={t("app.copy")}
         shownIn={(button) => button.closest(".message")?.querySelector(".body")}
       />

@@ -1,7 +1,8 @@
 // One reminder or scheduled message, with what can be done about it.
 import type { LaterItem } from "@parley/client/browser";
-import { directionOf, typedFormOf } from "@parley/protocol/text";
+import { directionOf } from "@parley/protocol/text";
 import { useRef, useState } from "react";
+import { rememberCopy } from "../../../core/composer/copied-message.ts";
 import { Excerpt } from "../../../core/messages/excerpt.tsx";
 import { useChat, useServerNowMs } from "../../../ui/chat-context.ts";
 import { confirm } from "../../../ui/confirm.tsx";
@@ -133,7 +134,7 @@ function Acts({ item, run, onEdit }: CardProps) {
         onClose={onClose}
       />
     ));
-  const copy = () => copyAndTell(typedFormOf(text));
+  const copy = () => copyAndTell(rememberCopy(text));
   const question = { title: t("later.confirm"), text: excerptOf(text), action: t("later.delete") };
   const remove = async () => (await confirm(question)) && end("removeLater");
   return (

@@ -3,6 +3,7 @@ import type { MessageText } from "@parley/protocol/text";
 import { useEffect, useRef, useState } from "react";
 import type { Field, FieldKey } from "../../../core/composer/field.ts";
 import { TextField } from "../../../core/composer/text-field.tsx";
+import { trimBody } from "../../../core/composer/trimming.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { withEmoji } from "../../../ui/emoji/with-emoji.ts";
 import { tooLongText } from "../../../ui/format.ts";
@@ -22,7 +23,7 @@ export function ScheduledEditor({ item, onClose }: Closable & { readonly item: L
   const canSave =
     !isBusy && tooLong === "" && (text.body.trim() !== "" || item.fileNames.length > 0);
   const store = async () => {
-    const body = text.body === item.text ? text.body : await withEmoji(text.body.trimEnd());
+    const body = text.body === item.text ? text.body : await withEmoji(trimBody(text.body));
     await client.call("editScheduled", { id: item.id, body, exact: text.exact === true });
     onClose();
   };
