@@ -262,6 +262,16 @@ describe("the composer", () => {
     await expect.poll(sizes).toEqual([8_388_600, 1_611_400]);
   });
 
+  test("keeps a paste before the keys that follow it, while its reader has not loaded", async () => {
+    const { page } = await stage.member("imke", { room: "imke-desk" });
+    await page.route("**/assets/clipboard-*", () => {});
+    await copy(page, { "text/plain": "40", "text/html": "<b>40</b>" });
+    await composer(page).press("Control+v");
+    await page.keyboard.type(" EUR");
+    await page.locator(".composer .note", { hasText: /formatting/i }).waitFor();
+    expect(await textIn(composer(page))).toBe("40 EUR");
+  });
+
   test("sends fifty pictures as messages of eight, even from another room", async () => {
     const { page, history, sent } = await writer("jorun");
     const buffer = await picture(page, "steelblue");

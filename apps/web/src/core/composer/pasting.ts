@@ -38,9 +38,26 @@ interface Target {
 }
 
 let reader: typeof import("./paste/clipboard.ts") | undefined;
+const waiting: (() => void)[] = [];
 
 export async function loadReader(): Promise<void> {
   reader ??= await import("./paste/clipboard.ts").catch(() => undefined);
+}
+
+/**
+ * Pastes that wait for the reader take their plain text instead. Called from an event's listener,
+ * they do so before that event changes the field.
+ */
+export function stopWaitingForReader(): void {
+  for (const stop of waiting.splice(0)) stop();
+}
+
+function waitForReader(): Promise<void> {
+  return new Promise((resolve) => {
+    waiting.push(resolve);
+    setTimeout(resolve, WAIT_MS);
+    void loadReader().then(resolve);
+  });
 }
 
 /** Resolves with what was left out. It pastes at once, unless the reader has yet to load. */
@@ -62,8 +79,7 @@ export async function paste(target: Target, clipboard: Clipboard): Promise<reado
   const tree = html === "" ? findCopiedTree(text) : undefined;
   if (tree) return pasteTree(target, text, { tree, leftOut: [] });
   const needsReader = html !== "" || text.includes("\t");
-  if (needsReader && reader === undefined)
-    await Promise.race([loadReader(), new Promise((resolve) => setTimeout(resolve, WAIT_MS))]);
+  if (needsReader && reader === undefined) await waitForReader();
   const pasted: Pasted | undefined = needsReader ? reader?.readClipboard(clipboard) : undefined;
   if (pasted && !isTooIntricate(pasted.tree)) return pasteTree(target, text, pasted);
   pastePlainText(target, text);

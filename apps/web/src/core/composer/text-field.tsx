@@ -19,13 +19,14 @@ import { type BoxProps, EditorBox, PlainBox } from "./boxes.tsx";
 import { toTree } from "./editor/to-message.ts";
 import { type Field, type FieldKey, isFieldPlain } from "./field.ts";
 import { type LeftOut, leftOutText } from "./paste/left-out.ts";
-import { loadReader, paste, pastePlainText } from "./pasting.ts";
+import { loadReader, paste, pastePlainText, stopWaitingForReader } from "./pasting.ts";
 import { t } from "./texts.ts";
 
 const Tools = lazyPart(async () => (await import("./tools.tsx")).Tools);
 
 /** In UTF-16 units. Browsers take minutes to lay out a huge text. */
 const PASTE_MAX = 4 * LIMITS.bodyBytesMax;
+const MODIFIERS = ["Control", "Meta", "Shift", "Alt"];
 /** What sending an exact text would fail with. */
 const NOT_YET = { reason: "NOT_YET_SUPPORTED", subject: "message", message: "not yet supported" };
 
@@ -55,6 +56,8 @@ export function TextField(props: TextFieldProps) {
   const notYet = useProblemText(box.value.exact && !canBeExact ? NOT_YET : undefined);
   const pasting = usePasting(props);
   const onKeyDown = (event: FieldKey) => {
+    // A key must not overtake a paste. Sending waits for it.
+    if (!MODIFIERS.includes(event.key) && !isSendKey(event)) stopWaitingForReader();
     // Escape must not reach the thread, which would close.
     if (isComposing(event)) return event.stopPropagation();
     pasting.onKey(event);
@@ -67,6 +70,7 @@ export function TextField(props: TextFieldProps) {
   // They come before the editor's own listeners, which leave alone what was prevented.
   const events = {
     onKeyDownCapture: onKeyDown,
+    onPointerDownCapture: stopWaitingForReader,
     onPasteCapture: pasting.onPaste,
     onDropCapture: pasting.onDrop,
   };
@@ -149,7 +153,7 @@ function isFilePaste(data: DataTransfer): boolean {
 }
 
 function isSendKey(event: FieldKey): boolean {
-  if (event.key !== "Enter" || event.shiftKey) return false;
+  if (event.key !== "Enter" || event.shiftKey || isComposing(event)) return false;
   if (event.ctrlKey || event.metaKey) return true;
   const field: Field = event.currentTarget;
   // Enter breaks the line in code, and on touch keyboards, which have no Shift Enter.
