@@ -91,7 +91,7 @@ export function trees(depth = 2): fc.Arbitrary<Syntax[]> {
 }
 
 /** The words and lines, without marks or the markers of lists. Tabs separate a row's cells. */
-export function plainTextOf(text: MessageText | string): string {
+export function plainTextOf(text: MessageText): string {
   const linesOf = (node: Syntax): string[] => {
     if (typeof node === "string" || node.kind === "p" || node.kind === "pre") return [textIn(node)];
     if (node.kind === "tr") return [node.children.map(textIn).join("\t")];

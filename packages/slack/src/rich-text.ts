@@ -80,7 +80,7 @@ const STYLES: Readonly<Record<string, Style>> = {
 
 /** With a draft, Slack's mentions and emoji in it count. */
 export function partsOfMarkdown(text: string, draft?: Draft): CardPart[] {
-  return parse(text).flatMap((node) => {
+  return parse({ body: text }).flatMap((node) => {
     if (typeof node === "string") return partOf(TEXT, flat(draft, node));
     if (node.kind === "pre") return partOf(CODE, [span(node.children[0])]);
     if (node.kind === "hr") return partWith({ kind: DIVIDER });

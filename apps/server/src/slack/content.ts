@@ -123,7 +123,7 @@ function isPlain(card: Card, body: string): boolean {
   const parts = partOf(TEXT, [span(body)]);
   const plain = { sender: "", sections: [{ framed: false, colour: "", parts }] };
   const isSame = (one: unknown, other: unknown) => JSON.stringify(one) === JSON.stringify(other);
-  return isSame(card, plain) && isSame(parse(body), [{ kind: "p", children: [body] }]);
+  return isSame(card, plain) && isSame(parse({ body }), [{ kind: "p", children: [body] }]);
 }
 
 /** Of one that is too long, apps read back only the start of its text. */

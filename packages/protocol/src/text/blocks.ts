@@ -2,6 +2,7 @@
 // CommonMark parsers renumber lists, eat backslashes and turn indentation into code.
 import { type OnSpan, parseInline } from "./inline.ts";
 import { isLanguage } from "./languages.ts";
+import { memoizable } from "./memo.ts";
 import { DEPTH_MAX, isTooIntricate, LINE_END, type Syntax } from "./tree.ts";
 
 type Lines = readonly string[];
@@ -26,8 +27,11 @@ const from = ({ depth, firstLine, observer }: Place, at: number): Place => ({
   observer,
 });
 
+const readInline = memoizable(parseInline);
+
 function inlineOf(text: string, at: number, place: Place, isHeading = false): Syntax[] {
-  return parseInline(text, false, place.observer?.onInline(text, place.firstLine + at, isHeading));
+  if (place.observer === undefined) return readInline(text);
+  return parseInline(text, false, place.observer.onInline(text, place.firstLine + at, isHeading));
 }
 
 /** Reads the block that begins at line `at`, and returns it with the index of the next line. */
@@ -161,7 +165,7 @@ function readIndented(lines: Lines, at: number, marker: string): Lines {
 }
 
 function rowOf(cells: Lines, kind: "th" | "td"): Syntax {
-  return { kind: "tr", children: cells.map((cell) => ({ kind, children: parseInline(cell) })) };
+  return { kind: "tr", children: cells.map((cell) => ({ kind, children: readInline(cell) })) };
 }
 
 function cellsOf(line = ""): Lines {

@@ -12,5 +12,5 @@ test.each([
   ["- one\n- אחת\n- שתיים", "rtl"],
   ["@bob 12 ١٢ 🎉", undefined],
 ])("%j runs %s", (body, direction) => {
-  expect(directionOf(parse(body))).toBe(direction);
+  expect(directionOf(parse({ body }))).toBe(direction);
 });

@@ -87,7 +87,7 @@ test.each([
   "- old\n+ new",
   "",
 ])("the ordinary message %j needs no flag, and keeps its spelling", (body) => {
-  expect(write(parse(body))).toStrictEqual({ body });
+  expect(write(parse({ body }))).toStrictEqual({ body });
 });
 
 test("whole words in any format and block need no flag", () => {

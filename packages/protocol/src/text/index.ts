@@ -5,6 +5,7 @@ export { escapeFormulas, toCsvLine } from "./csv.ts";
 export { directionOf } from "./direction.ts";
 export { EMOJI_CODE } from "./emoji-code.ts";
 export { parseInline, UNSPACED } from "./inline.ts";
+export { withMemo } from "./memo.ts";
 export { hasMentionSign } from "./mention-sign.ts";
 export * from "./mentions.ts";
 export * from "./names.ts";

@@ -6,7 +6,7 @@ import { beginsWithName, namedIn } from "./mentions.ts";
 const ACCOUNTS = ["ann", "ann.lee", "bob", "all", "room", "王", "王明", "strasse"];
 
 function named(body: string): string {
-  const { people, isRoom } = namedIn(body, (key) => ACCOUNTS.find((name) => name === key));
+  const { people, isRoom } = namedIn({ body }, (key) => ACCOUNTS.find((name) => name === key));
   return [...people, ...(isRoom ? ["everybody"] : [])].join(" ");
 }
 

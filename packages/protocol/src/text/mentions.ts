@@ -103,10 +103,7 @@ export interface Named<Person> {
 }
 
 /** Whom the author's own prose names. It takes linear time. */
-export function namedIn<Person>(
-  text: MessageText | string,
-  find: FindPerson<Person>,
-): Named<Person> {
+export function namedIn<Person>(text: MessageText, find: FindPerson<Person>): Named<Person> {
   const named = { people: [] as Person[], isRoom: false };
   let [namings, lookups] = [0, 0];
   const bounded = (key: string) => (lookups++ < LOOKUPS_MAX ? find(key) : undefined);

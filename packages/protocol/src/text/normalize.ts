@@ -1,5 +1,6 @@
 // One tree for all that mean the same.
 import { LANGUAGE } from "./exact-blocks.ts";
+import { memoizable } from "./memo.ts";
 import { canExpress, NUMBER_MAX } from "./numbering.ts";
 import { cleanText, fromRuns, INLINE_KINDS, type Run, toRuns } from "./runs.ts";
 import {
@@ -80,7 +81,7 @@ function normalizeBlock(node: Element, depth: number): Element[] {
   }
 }
 
-function toParagraphs(node: Element): Element[] {
+const toParagraphs = memoizable((node: Element): Element[] => {
   const isSpace = ({ text, style }: Run) => !style.code && !style.url && /^[ \t]*$/.test(text);
   const paragraphs: Run[][][] = [];
   let wasEmpty = false;
@@ -92,7 +93,7 @@ function toParagraphs(node: Element): Element[] {
   }
   if (paragraphs.length === 0) paragraphs.push([]);
   return paragraphs.map((lines) => ({ kind: "p", children: fromRuns(lines) }));
-}
+});
 
 function normalizeList(list: Element, depth: number): Element {
   let numbering = numberingOf(list);
@@ -113,6 +114,8 @@ function normalizeList(list: Element, depth: number): Element {
   return numbering ? { kind: "ol", numbering, children } : { kind: "ol", children };
 }
 
+const normalizeCell = memoizable((cell: Syntax): Syntax[] => fromRuns(toRuns([cell])));
+
 /** Only the first row can be the head, which it is if all its cells are `th`. */
 function normalizeTable(table: Element): Element[] {
   const rows = table.children
@@ -125,7 +128,7 @@ function normalizeTable(table: Element): Element[] {
   if (first === undefined) return [];
   const rowOf = (cells: Syntax[], kind: "th" | "td"): Syntax => ({
     kind: "tr",
-    children: cells.map((cell) => ({ kind, children: fromRuns(toRuns([cell])) })),
+    children: cells.map((cell) => ({ kind, children: normalizeCell(cell) })),
   });
   const hasHead = first.every((cell) => kindOf(cell) === "th");
   const head: Syntax[] = hasHead ? [{ kind: "thead", children: [rowOf(first, "th")] }] : [];

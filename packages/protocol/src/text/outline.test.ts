@@ -14,7 +14,7 @@ function forReaders(text: string): string[] {
     typeof node === "string"
       ? (node.match(/[KW]/g) ?? []).map((letter) => named(letter, kinds))
       : node.children.flatMap((child) => lettersOf(child, [...kinds, node.kind]));
-  return parse(text).flatMap((node) => lettersOf(node, []));
+  return parse({ body: text }).flatMap((node) => lettersOf(node, []));
 }
 
 /** The same, as the editor shows them. It hides what lies in a format's marks. */

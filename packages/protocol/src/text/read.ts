@@ -1,4 +1,4 @@
-// Reads a message's text in either form. A bare string counts as a text without the flag.
+// Reads a message's text in either form. No function takes a bare body, which has lost its flag.
 import { readTyped } from "./blocks.ts";
 import { readExact } from "./exact-blocks.ts";
 import { formatNumber, type Numbering } from "./numbering.ts";
@@ -12,23 +12,20 @@ export interface MessageText {
 
 const NOT_PROSE = ["a", "code", "pre", "blockquote"];
 
-const bodyOf = (text: MessageText | string): string =>
-  typeof text === "string" ? text : text.body;
-
-function blocksOf(text: MessageText | string): Syntax[] {
-  const lines = bodyOf(text).split(LINE_END);
-  return typeof text !== "string" && text.exact ? readExact(lines) : readTyped(lines);
+function blocksOf(text: MessageText): Syntax[] {
+  const lines = text.body.split(LINE_END);
+  return text.exact ? readExact(lines) : readTyped(lines);
 }
 
 /** The tree that readers see. Any text has one, and reading takes linear time (P11). */
-export function parse(text: MessageText | string): Syntax[] {
+export function parse(text: MessageText): Syntax[] {
   const blocks = blocksOf(text);
   if (!isTooIntricate(blocks)) return blocks;
-  return [{ kind: "p", children: [bodyOf(text).split(LINE_END).join("\n")] }];
+  return [{ kind: "p", children: [text.body.split(LINE_END).join("\n")] }];
 }
 
 /** What the author says in their own words, in pieces: no code, quotations or links. */
-export function proseOf(text: MessageText | string): string[] {
+export function proseOf(text: MessageText): string[] {
   const pieces: string[] = [];
   const collect = (node: Syntax) => {
     if (typeof node === "string") pieces.push(node);
@@ -39,18 +36,18 @@ export function proseOf(text: MessageText | string): string[] {
 }
 
 /** Where the text's links lead, in their order. Code has none. */
-export function linksIn(text: MessageText | string): string[] {
+export function linksIn(text: MessageText): string[] {
   const urlsOf = (node: Syntax): string[] =>
     typeof node === "string" ? [] : node.kind === "a" ? [node.url] : node.children.flatMap(urlsOf);
   return parse(text).flatMap(urlsOf);
 }
 
 /** The text on one line, without formatting. */
-export function lineOf(text: MessageText | string): string {
+export function lineOf(text: MessageText): string {
   const line = parse(text)
     .map((node) => summaryOf(node))
     .join("");
-  return (line.trim() || bodyOf(text).trim()).replace(/\s+/g, " ");
+  return (line.trim() || text.body.trim()).replace(/\s+/g, " ");
 }
 
 function summaryOf(node: Syntax, numbering?: Numbering): string {

@@ -1,5 +1,6 @@
 // Writes a tree as a message's text.
 import { beginsBlock, CHECKBOX, DASHES } from "./exact-blocks.ts";
+import { memoizable } from "./memo.ts";
 import { normalize } from "./normalize.ts";
 import { formatNumber, isLettered, type Numbering } from "./numbering.ts";
 import { type MessageText, parse } from "./read.ts";
@@ -13,7 +14,7 @@ import { type Form, fenceAround, splitAtLineEnds, writeLine } from "./write-line
 export function write(tree: readonly Syntax[]): MessageText {
   const normal = normalize(tree);
   const wanted = JSON.stringify(normal);
-  const needsNoFlag = (body: string) => JSON.stringify(parse(body)) === wanted;
+  const needsNoFlag = (body: string) => JSON.stringify(parse({ body })) === wanted;
   const typed = writeBlocks(normal, "typed").join("\n");
   if (needsNoFlag(typed)) return { body: typed };
   const body = writeBlocks(normal, "exact").join("\n");
@@ -59,13 +60,27 @@ function writeBlock(block: Syntax, form: Form): string[] {
       return block.children.flatMap((item) => writeItem(item, numberingOf(block), form));
     case "table":
       return writeTable(block.children, form);
-    default: {
-      const lines = splitAtLineEnds(block.children).map((nodes) => writeLine(nodes, form));
-      if (form === "typed") return lines;
-      return lines.map((line) => (beginsBlock(line) ? line.replace(/[-.)>|]/, "\\$&") : line));
-    }
+    default:
+      return WRITERS[form].paragraph(block.children);
   }
 }
+
+function writeParagraph(inline: readonly Syntax[], form: Form): string[] {
+  const lines = splitAtLineEnds(inline).map((nodes) => writeLine(nodes, form));
+  if (form === "typed") return lines;
+  return lines.map((line) => (beginsBlock(line) ? line.replace(/[-.)>|]/, "\\$&") : line));
+}
+
+function writeCell(inline: readonly Syntax[], form: Form): string {
+  const text = writeLine(inline, form).replaceAll("\n", "<br>");
+  return form === "exact" && DASHES.test(text) ? `\\${text}` : text;
+}
+
+const writersFor = (form: Form) => ({
+  paragraph: memoizable((inline: readonly Syntax[]) => writeParagraph(inline, form)),
+  cell: memoizable((inline: readonly Syntax[]) => writeCell(inline, form)),
+});
+const WRITERS = { typed: writersFor("typed"), exact: writersFor("exact") };
 
 function writeItem(item: Syntax, numbering: Numbering | undefined, form: Form): string[] {
   if (typeof item === "string" || item.kind !== "li") return [];
@@ -83,11 +98,9 @@ function writeItem(item: Syntax, numbering: Numbering | undefined, form: Form): 
 }
 
 function writeTable(parts: readonly Syntax[], form: Form): string[] {
-  const writeCell = (cell: Syntax): string => {
-    const text = writeLine(childrenOf(cell), form).replaceAll("\n", "<br>");
-    return form === "exact" && DASHES.test(text) ? `\\${text}` : text;
-  };
-  const rows = parts.flatMap(childrenOf).map((row) => childrenOf(row).map(writeCell));
+  const rows = parts
+    .flatMap(childrenOf)
+    .map((row) => childrenOf(row).map(childrenOf).map(WRITERS[form].cell));
   if (kindOf(parts[0]) === "thead") rows.splice(1, 0, rows[0]?.map(() => "---") ?? []);
   else if (form === "typed") return rows.map((cells) => cells.join("\t"));
   return rows.map(writeRow);

@@ -1,7 +1,7 @@
 // A message's text means what is stored, whom it calls, and how it is shown.
 import { randomUUID } from "node:crypto";
 import fc from "fast-check";
-import { RELEASE_0_3_0 } from "../../../harness/program-before.ts";
+import { isAtLeast, RELEASE_0_3_0, RELEASE_0_4_0 } from "../../../harness/program-before.ts";
 import type { Fields } from "../../../harness/stranger.ts";
 import { modulesOf } from "../sources.ts";
 import { joined, oneOf, type Reader, repeated } from "./compare.ts";
@@ -68,7 +68,8 @@ export const formats: Reader = {
   inputs: () => fc.record({ text: markdown }),
   read(inputs, release) {
     const { parse } = modulesOf(release)("@parley/protocol/text");
-    return inputs.map(({ text }) => parse(text));
+    const takesString = release !== undefined && isAtLeast(RELEASE_0_4_0, release);
+    return inputs.map(({ text }) => parse(takesString ? text : { body: text }));
   },
 };
 

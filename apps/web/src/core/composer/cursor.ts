@@ -5,18 +5,21 @@ import { canBeginCommand } from "./editor/slash-commands.ts";
 import { edit } from "./edits.ts";
 import type { Field } from "./field.ts";
 
-/** Empty while words are selected, and in the editor's code. A chip is one character. */
+/**
+ * Empty while words are selected, and in the editor's code. The editor gives only the cursor's
+ * line, in which a chip is one character.
+ */
 export function textBeforeCursor(field: Field): string {
   if (field.editor === undefined) {
     const { value, selectionStart, selectionEnd } = field;
     return selectionStart === selectionEnd ? value.slice(0, selectionEnd) : "";
   }
   const { state } = field.editor.view;
-  const { empty, head } = state.selection;
+  const { empty, $head } = state.selection;
   if (!empty || isInCode(state)) return "";
   // Commands are offered only at the very start.
-  const start = canBeginCommand(state.doc.child(0)) ? "" : "\n";
-  return start + state.doc.textBetween(0, head, "\n", "\ufffc");
+  const start = $head.index(0) === 0 && canBeginCommand(state.doc.child(0)) ? "" : "\n";
+  return start + $head.parent.textBetween(0, $head.parentOffset, "\n", "\ufffc");
 }
 
 export function insertAtCursor(field: Field | null, insert: string): void {

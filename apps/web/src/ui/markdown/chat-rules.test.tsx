@@ -20,12 +20,13 @@ test.each([
   ["spacing", ["    four", "\tone\n\ttwo", "a  b\\\nc", "title\n===", "*one\ntwo*"]],
   ["document syntax", ["&amp; &#35;", "[note]: later", "<!-- x -->", "~~~", "```"]],
 ])("%s stay as typed", (_, texts) => {
-  for (const text of texts) expect.soft(parse(text)).toEqual([{ kind: "p", children: [text] }]);
+  for (const text of texts)
+    expect.soft(parse({ body: text })).toEqual([{ kind: "p", children: [text] }]);
 });
 
 test.each(["\r\n", "\r", "\u2028"])("%j ends a line as LF does", (end) => {
   const lines = ["> one", "", "- two", "- three"];
-  expect(parse(lines.join(end))).toEqual(parse(lines.join("\n")));
+  expect(parse({ body: lines.join(end) })).toEqual(parse({ body: lines.join("\n") }));
 });
 
 test.each([
@@ -85,7 +86,7 @@ test("random marks never lose or reorder a word, or make an unsafe link", () => 
   const property = fc.property(texts, (text) => {
     // A labelled link hides its address.
     fc.pre(!text.includes("](https://a.example/"));
-    expect(words(parse(text).map(shown).join(""))).toEqual(words(text));
+    expect(words(parse({ body: text }).map(shown).join(""))).toEqual(words(text));
     expect(html(text)).not.toMatch(/href="(?!https:|mailto:)/);
   });
   fc.assert(property, { seed: 19, numRuns: 2_000 });
@@ -95,14 +96,14 @@ test("P11: no repeated pattern stalls the parser", () => {
   const units = fc.string({ unit: fc.constantFrom(...PIECES), minLength: 1, maxLength: 4 });
   for (const unit of [...PIECES, "www.a)", ...fc.sample(units, { seed: 19, numRuns: 300 })]) {
     const before = process.threadCpuUsage();
-    parse("".padEnd(16_384, unit));
+    parse({ body: "".padEnd(16_384, unit) });
     expect(process.threadCpuUsage(before).user / 1_000, unit).toBeLessThan(500);
   }
 });
 
 test("P11: a message with too many elements or columns is shown as typed", () => {
   for (const text of ["#a\n\n".repeat(4_000), `${"|".repeat(100)}\n-|\n|`]) {
-    expect(parse(text)).toEqual([{ kind: "p", children: [text] }]);
+    expect(parse({ body: text })).toEqual([{ kind: "p", children: [text] }]);
   }
-  expect(parse("a\tb\tc\n".repeat(500))).toMatchObject([{ kind: "table" }]);
+  expect(parse({ body: "a\tb\tc\n".repeat(500) })).toMatchObject([{ kind: "table" }]);
 });

@@ -33,10 +33,10 @@ test("P11: code that nests deeper than a stack", () => {
 test("a fence may name every language that is coloured, and any other word there is code", () => {
   const lowlight = createLowlight(common);
   for (const language of [...lowlight.listLanguages(), "dockerfile", "protobuf"])
-    expect(parse(`\`\`\`${language}\nx\n\`\`\``)).toEqual([
+    expect(parse({ body: `\`\`\`${language}\nx\n\`\`\`` })).toEqual([
       { kind: "pre", language, children: ["x"] },
     ]);
-  expect(parse("```SELECT\n  name\n```")).toEqual([
+  expect(parse({ body: "```SELECT\n  name\n```" })).toEqual([
     { kind: "pre", language: "", children: ["SELECT\n  name"] },
   ]);
 });

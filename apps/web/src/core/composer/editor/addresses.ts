@@ -3,6 +3,7 @@
 import { childrenOf, parseInline, type Syntax, textIn } from "@parley/protocol/text";
 import { Fragment, type Node } from "prosemirror-model";
 import { Transform } from "prosemirror-transform";
+import { perNode } from "./per-node.ts";
 import { marks, nodes } from "./schema.ts";
 
 /** It counts from the start of its line. */
@@ -13,13 +14,8 @@ interface Address {
 }
 
 const MAY_HAVE_ADDRESS = /:\/\/|www\.|\w@/i;
-const known = new WeakMap<Node, Address[]>();
 
-export function addressesIn(line: Node): readonly Address[] {
-  const addresses = known.get(line) ?? findAddresses(line);
-  known.set(line, addresses);
-  return addresses;
-}
+export const addressesIn: (line: Node) => readonly Address[] = perNode(findAddresses);
 
 function findAddresses(line: Node): Address[] {
   const pieces = line.children.map((node) => {

@@ -20,7 +20,7 @@ export const BLOCK_RULES: readonly InputRule[] = [
   typingRule(
     /^>\S\S$/u,
     (tr, [typed]) =>
-      kindOf(parse(typed)[0]) === "blockquote" && wrapLine(tr, ">", nodes.blockquote),
+      kindOf(parse({ body: typed })[0]) === "blockquote" && wrapLine(tr, ">", nodes.blockquote),
   ),
   typingRule(/^\[([ xX])\] $/, (tr, [, box]) => {
     const { $head } = tr.selection;
@@ -31,7 +31,7 @@ export const BLOCK_RULES: readonly InputRule[] = [
   typingRule(/^(#{1,6} )\S$/u, (tr, [typed, marker = ""]) => {
     const { $head } = tr.selection;
     const isScript = tr.doc.child(0).textContent.startsWith("#!");
-    if (isScript || parse(typed).map(textIn).join("") === typed) return false;
+    if (isScript || parse({ body: typed }).map(textIn).join("") === typed) return false;
     tr.addMark($head.start(), $head.end(), marks.strong.create());
     tr.delete($head.start(), $head.start() + marker.length);
     return true;
@@ -113,12 +113,12 @@ export const finishTypedBlock: Command = ({ selection: { $head, empty }, doc, tr
 function readTypedBlock(line: string, above: Node | null): Node | undefined {
   if (isCodeOpen(line)) {
     // The parser knows whether a word after the fence is a language, but takes no empty code.
-    const [code] = toBlocks(parse(`${line}\nx`));
+    const [code] = toBlocks(parse({ body: `${line}\nx` }));
     const text = code?.textContent.slice(0, -1);
     return nodes.pre.create(code?.attrs, text ? schema.text(text) : null);
   }
   if (line === "---" && above) return nodes.hr.create();
   if (above?.type !== nodes.line || !/^[-|: ]+$/.test(line)) return undefined;
-  const [table] = toBlocks(parse(`${above.textContent}\n${line}\n| |`));
+  const [table] = toBlocks(parse({ body: `${above.textContent}\n${line}\n| |` }));
   return table?.type === nodes.table ? table : undefined;
 }

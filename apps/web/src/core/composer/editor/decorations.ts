@@ -1,10 +1,13 @@
 // What follows from the text, as for readers: each block's direction, and addresses as links.
-import { directionOf } from "@parley/protocol/text";
+import { directionOf, type Syntax } from "@parley/protocol/text";
 import type { Node } from "prosemirror-model";
 import { Decoration, DecorationSet } from "prosemirror-view";
 import { addressesIn } from "./addresses.ts";
+import { perNode } from "./per-node.ts";
 import { nodes } from "./schema.ts";
 import { groupLines, toSyntax } from "./to-message.ts";
+
+const directionOfBlock = perNode((block: Exclude<Syntax, string>) => directionOf([block]));
 
 export function decorationsOf(doc: Node, pageDirection: string): DecorationSet {
   const all: Decoration[] = [];
@@ -14,7 +17,7 @@ export function decorationsOf(doc: Node, pageDirection: string): DecorationSet {
     for (const group of groupLines(parent)) {
       // A new line has no words yet, and runs like the one above.
       if (group[0].type !== nodes.li && group[0].type !== nodes.tr)
-        dir = directionOf([toSyntax(group)]) ?? dir;
+        dir = directionOfBlock(toSyntax(group)) ?? dir;
       for (const block of group) {
         if (dir !== inherited && block.type !== nodes.pre)
           all.push(Decoration.node(at, at + block.nodeSize, { dir }));

@@ -32,6 +32,7 @@ import { insertPlainText, insertTree } from "./insert.ts";
 import { KEYS } from "./keys.ts";
 import { setLink, toLinkUrl } from "./links.ts";
 import { toSourceText } from "./pasted-sources.ts";
+import { nodes } from "./schema.ts";
 import { toCommandOrDocument, toCommandOrMessage } from "./slash-commands.ts";
 import { createState } from "./state.ts";
 import { toDocument } from "./to-document.ts";
@@ -53,7 +54,7 @@ class Typist {
 
   constructor(text: MessageText = { body: "" }) {
     this.state = createState(toDocument(text), (word) =>
-      word === "@ann" ? "@Ann Lee" : undefined,
+      word.slice(1) === "ann" && word[0] !== "#" ? "@Ann Lee" : undefined,
     );
   }
 
@@ -102,6 +103,14 @@ class Typist {
   get message() {
     return toMessage(this.state.doc);
   }
+
+  get chips() {
+    return `${this.state.doc}`.split("chip").length - 1;
+  }
+
+  get mentions() {
+    return namedIn(this.message, (key) => key === "ann" || undefined).people.length;
+  }
 }
 
 test.each([
@@ -140,7 +149,9 @@ test.each([
   ">quoted\n> twice",
   "- a\n- b",
 ])("typing %j gives what the rules for typed text give", (typed) => {
-  expect(normalize(parse(new Typist().type(typed).message))).toEqual(normalize(parse(typed)));
+  expect(normalize(parse(new Typist().type(typed).message))).toEqual(
+    normalize(parse({ body: typed })),
+  );
 });
 
 test.each(["*a*", "`a`", "- ", "1. ", "> ", "## A"])(
@@ -252,31 +263,55 @@ const withoutEmoji = (text: string) => text.replace(/[🎉\r\u2028]/gu, "x");
 const steps = fc.array(
   fc.oneof(
     { weight: 6, arbitrary: fc.constantFrom(...named).map((name) => `{${name}}`) },
-    { weight: 3, arbitrary: fc.constantFrom("⌫", "\n", "word", " @ann ", " *a*", "\n- ", "\n1. ") },
+    {
+      weight: 3,
+      arbitrary: fc.constantFrom("⌫", "\n", "word", " @ann ", "@ann", " *a*", "\n- ", "\n1. "),
+    },
     { weight: 3, arbitrary: texts(3).map(withoutEmoji) },
     { weight: 1, arbitrary: texts(8).map((text) => ({ pasted: withoutEmoji(text) })) },
-    { weight: 1, arbitrary: fc.constantFrom("a|b\n-|-\n1|2", "3. a\n   - b", "a\n---").map(parse) },
+    {
+      weight: 1,
+      arbitrary: fc
+        .constantFrom("a|b\n-|-\n1|2", "3. a\n   - b", "a\n---")
+        .map((body) => parse({ body })),
+    },
   ),
   { maxLength: 40, size: "max" },
 );
 
-test("after any keys, readers see what the editor showed, and each chip mentions", () => {
+test("after any keys, readers see what the editor showed, and the chips are the mentions", () => {
   const property = fc.property(steps, (all) => {
     const typist = new Typist();
     for (const step of all) {
       if (typeof step === "string") typist.type(step);
       else if ("pasted" in step) typist.dispatch(insertPlainText(typist.state, step.pasted));
       else typist.dispatch(insertTree(typist.state, step, ""));
+      // As in the page, each text reuses parts of the one before.
+      toMessage(typist.state.doc);
     }
     const { doc } = typist.state;
     doc.check();
     expect(seenByReaders(typist.message)).toEqual(writtenLines(describeDocument(doc)));
     const trimmed = { ...typist.message, body: trimBody(typist.message.body) };
     expect(structureOf(trimmed)).toEqual(structureOf(typist.message));
-    const { people } = namedIn(typist.message, (key) => key === "ann" || undefined);
-    expect(people.length).toBeGreaterThanOrEqual(`${doc}`.split("chip").length - 1);
+    expect(typist.mentions).toBeGreaterThanOrEqual(typist.chips);
+    // The name at the cursor may be unfinished, so it becomes a chip only when the cursor goes on.
+    const tr = typist.state.tr.insert(doc.content.size, nodes.line.create());
+    typist.dispatch(tr.setSelection(Selection.atEnd(tr.doc)));
+    expect(typist.chips).toBe(typist.mentions);
   });
   fc.assert(property, { numRuns: 1_000 });
+});
+
+test.each([
+  ["a@b.example@ann ", 1],
+  ["请＠ann看 @ann--or @ann... ", 3],
+  ["a{bold}@ann{bold}e ", 1],
+  ["https://a.example/@ann a@ann @anne @ann/sdk ", 0],
+  ["@ann {quote}", 0],
+])("%j has %i chips and mentions", (keys, count) => {
+  const { chips, mentions } = new Typist().type(keys);
+  expect([chips, mentions]).toEqual([count, count]);
 });
 
 const messages = fc.oneof(
@@ -504,6 +539,6 @@ test("plain text means the same in an exact box, whose flag goes with its text",
   const text = String.raw`\\server\share __init__ www.a.example`;
   const now = { text: "~~40~~35\n\n", from: 10, to: 10 };
   const { insert: body, exact } = pasteInBox(now, true, text);
-  expect(parse({ body, exact }).slice(1)).toEqual(parse(text));
+  expect(parse({ body, exact }).slice(1)).toEqual(parse({ body: text }));
   expect(pasteInBox({ ...now, from: 0 }, true, text)).toMatchObject({ insert: text, exact: false });
 });

@@ -225,7 +225,7 @@ export class Editor {
 /** Dictation and a touch keyboard's clipboard insert a text at once. A plain word is only typed. */
 function isWholeText(text: string, { selection }: EditorState): boolean {
   if (!selection.empty || text.includes("\n")) return true;
-  return text.trim().length > 1 && parse(text).map(textIn).join("") !== text;
+  return text.trim().length > 1 && parse({ body: text }).map(textIn).join("") !== text;
 }
 
 const PROPS: EditorProps = {

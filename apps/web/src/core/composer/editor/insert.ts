@@ -52,7 +52,7 @@ export function insertPlainText(state: EditorState, given: string): Transaction 
   // In the middle of a line, and in a cell, a dash begins no list.
   if ((isOneLine && $from.parentOffset > 0) || isInCell(state.selection))
     return insertBlocks(tr, toLines(parseInline(text)), text);
-  return insertTree(state, parse(text), text);
+  return insertTree(state, parse({ body: text }), text);
 }
 
 /** `text` is the clipboard's plain text, which the tree was read from unless `isFromHtml`. */

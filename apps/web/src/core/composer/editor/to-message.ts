@@ -1,13 +1,18 @@
 // From the editor's document to a message.
-import { type MessageText, type Syntax, write } from "@parley/protocol/text";
+import { type MessageText, type Syntax, withMemo, write } from "@parley/protocol/text";
 import type { Node } from "prosemirror-model";
 import { withAddressMarks } from "./addresses.ts";
+import { perNode } from "./per-node.ts";
 import { marks, nodes } from "./schema.ts";
+
+type Element = Exclude<Syntax, string>;
+
+const writeDraft = withMemo(write);
 
 export function toMessage(doc: Node): MessageText {
   // An empty list is nothing to send.
   if (doc.children.every((block) => block.textContent.trim() === "")) return { body: "" };
-  const text = write(toTree(doc));
+  const text = writeDraft(toTree(doc));
   // A draft keeps the new lines that its author has begun.
   const last = doc.children.findLastIndex((block) => !isBlank(block));
   const begun = doc.child(last).type === nodes.line ? doc.childCount - 1 - last : 0;
@@ -39,8 +44,20 @@ export function toTree(parent: Node): Syntax[] {
     .map(toSyntax);
 }
 
-/** `group` is one of `groupLines`. */
-export function toSyntax(group: readonly [Node, ...Node[]]): Syntax {
+/** By the first node of the group. */
+const converted = new WeakMap<Node, { group: readonly Node[]; element: Element }>();
+
+/** `group` is one of `groupLines`. While it stays the same, the result is the same object. */
+export function toSyntax(group: readonly [Node, ...Node[]]): Element {
+  const known = converted.get(group[0]);
+  if (known?.group.length === group.length && known.group.every((node, at) => node === group[at]))
+    return known.element;
+  const element = convertGroup(group);
+  converted.set(group[0], { group, element });
+  return element;
+}
+
+function convertGroup(group: readonly [Node, ...Node[]]): Element {
   const [block] = group;
   const kind = block.type.name;
   switch (kind) {
@@ -56,7 +73,7 @@ export function toSyntax(group: readonly [Node, ...Node[]]): Syntax {
     case "th":
       return { kind, children: joinLines(block.children) };
     default:
-      return { kind, children: toTree(block) } as Syntax;
+      return { kind, children: toTree(block) } as Element;
   }
 }
 
@@ -92,10 +109,7 @@ function trimEmphasis(node: Node, at: number, all: readonly Node[]): Node[] {
   ].flat();
 }
 
-/** A key changes one line, and the others stay the same objects. */
-const known = new WeakMap<Node, Syntax[]>();
-
-function toInline(line: Node): Syntax[] {
+const toInline = perNode((line: Node): Syntax[] => {
   const wrap = (node: Node) =>
     marks.unlinked
       .removeFromSet(node.marks)
@@ -103,7 +117,5 @@ function toInline(line: Node): Syntax[] {
         (inner, { type, attrs }) => ({ kind: type.name, ...attrs, children: [inner] }) as Syntax,
         node.textContent,
       );
-  const inline = known.get(line) ?? withAddressMarks(line).children.flatMap(trimEmphasis).map(wrap);
-  known.set(line, inline);
-  return inline;
-}
+  return withAddressMarks(line).children.flatMap(trimEmphasis).map(wrap);
+});

@@ -176,7 +176,7 @@ describe("plain text", () => {
     "#define A\t1\n#define B\t2",
     "a\tb\nc\td\te",
   ])("%j is read as if it were typed", (text) => {
-    expect(readClipboard({ html: "", text })).toEqual({ tree: parse(text), leftOut: [] });
+    expect(readClipboard({ html: "", text })).toEqual({ tree: parse({ body: text }), leftOut: [] });
   });
 });
 
@@ -233,7 +233,7 @@ describe("any clipboard", () => {
       const gaps = shown.split(/w\d+/).slice(1);
       for (const [at, { textGap }] of pieces.entries())
         if (textGap === "\n") expect(gaps[at]).toContain("\n");
-      if (show(tree) !== show(parse(text))) formatted += 1;
+      if (show(tree) !== show(parse({ body: text }))) formatted += 1;
     });
     fc.assert(property, { numRuns: 2_000 });
     // Always taking the plain text would pass, too.
@@ -250,6 +250,6 @@ test.skipIf(!reported)("clipboards from other programs' bug reports keep their s
     const outcome = paste(one["text/html"] ?? "", one["text/plain"] ?? "");
     // Markdown has no lettered lists, so the file only describes this one.
     if (name === "word-letters") expect(outcome).toMatch(/ol:a\{li:1.*li:2\{p\{\w+\}ol:i\{.*\}$/);
-    else expect(spaced(outcome)).toBe(show(parse(one.right ?? "")));
+    else expect(spaced(outcome)).toBe(show(parse({ body: one.right ?? "" })));
   }
 });

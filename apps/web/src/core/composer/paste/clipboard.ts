@@ -70,10 +70,10 @@ function withoutAddresses(text: string, tree: readonly Syntax[]): string {
 
 function readPlainText(text: string): Syntax[] {
   const spaced = text.replace(TABBED_MARKER, "$1 ");
-  if (!spaced.includes("\t")) return parse(spaced);
+  if (!spaced.includes("\t")) return parse({ body: spaced });
   const table = readCells(text);
   const tree = table && normalize([table]);
-  return tree && fitsInMessage(tree) ? tree : parse(text);
+  return tree && fitsInMessage(tree) ? tree : parse({ body: text });
 }
 
 function fitsInMessage(tree: readonly Syntax[]): boolean {
