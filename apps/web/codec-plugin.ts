@@ -10,6 +10,8 @@ const CALLED = ["ClientFrame.encode", "ServerFrame.decode", "Card.encode"];
 const GENERATED = "packages/protocol/src/generated/parley/v1";
 const CODEC =
   /^export const (\w+):\s+MessageFns<[^=]+=\s+\{\n( +encode\(.*?)^( +decode\(.*?)^\};$/gms;
+/** A row of `OPERATIONS`, of which the SDK reads three fields. */
+const OPERATION = /operation\(\d+, "\w+", ("\w+"), ("\w+"), (v1\.\w+), v1\.\w+\)/g;
 const CALL = /\b[A-Z]\w*\.(?:en|de)code\b/g;
 
 /** `messageOf` gets a message's defaults by decoding no bytes. */
@@ -62,9 +64,11 @@ export function trimmedCodecs(): Plugin {
     name: "parley-trimmed-codecs",
     enforce: "pre",
     transform: {
-      filter: { id: { exclude: /node_modules/ }, code: /(?:en|de)code\b/ },
+      filter: { id: { exclude: /node_modules/ }, code: /(?:en|de)code\b|OPERATIONS/ },
       handler(code, id) {
         if (id.includes(GENERATED)) return code.replace(CODEC, trim) + DECODE_EMPTY;
+        if (id.includes("generated/operations.ts"))
+          return code.replace(OPERATION, "{ kind: $1, auth: $2, request: $3 }");
         const missing = code.match(CALL)?.find((call) => unused.has(call));
         if (missing) this.error(`Add ${missing} to CALLED in apps/web/codec-plugin.ts.`);
         return null;

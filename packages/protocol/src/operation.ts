@@ -8,6 +8,7 @@ export interface Codec<T> {
   decode(input: BinaryReader | Uint8Array): T;
 }
 
+/** The page's build keeps only `kind`, `auth` and `request` (apps/web/codec-plugin.ts). */
 export interface Operation<Request, Response> {
   /** Number of its field in Request.op and Reply.result of session.proto. */
   readonly fieldNumber: number;
