@@ -15,6 +15,7 @@ import { mentionsIn, mostCalledBy } from "../features/messages/index.ts";
 import { convertFromCommonMark } from "./commonmark.ts";
 import type { NodeTuning } from "./config.ts";
 import { type DropReason, FairQueue, type Job, type Owner } from "./fair-queue.ts";
+import { ImportQueue } from "./import-queue.ts";
 import type { Clock } from "./ports.ts";
 import type { ProposeOptions, Proposer, Replica } from "./replica.ts";
 
@@ -102,14 +103,16 @@ interface Parts {
 export class Writes {
   readonly #parts: Parts;
   readonly #queue: FairQueue;
+  readonly #imports: ImportQueue;
 
   constructor(parts: Parts) {
     this.#parts = parts;
     this.#queue = new FairQueue(parts.clock, SHARE_US);
+    this.#imports = new ImportQueue(parts.clock, SHARE_US);
   }
 
   get pending(): number {
-    return this.#parts.replica.pendingWrites + this.#queue.waiting;
+    return this.#parts.replica.pendingWrites + this.#queue.waiting + this.#imports.waiting;
   }
 
   propose(command: Command, caller: ProposeOptions, answer: Answer, isCommonMark = false): void {
@@ -117,10 +120,18 @@ export class Writes {
     const { accountId, sessionId } = command;
     const refusal = replica.accessCache.refusal(accountId, sessionId);
     if (refusal !== undefined) answer.reject(refusal);
-    else if (this.pending >= tuning.pendingWritesMax && !this.#queue.makeRoomFor(accountId)) {
+    else if (this.pending >= tuning.pendingWritesMax && !this.#makeRoomFor(command)) {
       answer.reject(overloaded());
+    } else if (command.op?.$case === "importMessage") {
+      this.#imports.add(new ImportWrite(this.#parts, this.#imports, command, caller, answer));
     } else
       this.#queue.add(new Write(this.#parts, this.#queue, command, caller, answer, isCommonMark));
+  }
+
+  /** An import gives way first, and displaces nobody. */
+  #makeRoomFor({ op, accountId }: Command): boolean {
+    if (op?.$case === "importMessage") return false;
+    return this.#imports.makeRoomFor("others") || this.#queue.makeRoomFor(accountId);
   }
 }
 
@@ -222,5 +233,36 @@ class Write implements Job, Proposer {
     if (error.reason === "OUTCOME_UNKNOWN" || error.reason === "CANCELLED") {
       this.#parts.clock.after(ABANDONED_MS, () => this.#queue.finish(this));
     } else this.#queue.finish(this);
+  }
+}
+
+/** Its queue measures how long it takes. */
+class ImportWrite extends Write {
+  readonly #queue: ImportQueue;
+
+  constructor(
+    parts: Parts,
+    queue: ImportQueue,
+    command: Command,
+    caller: ProposeOptions,
+    answer: Answer,
+  ) {
+    super(parts, queue, command, caller, answer, false);
+    this.#queue = queue;
+  }
+
+  override start(): void {
+    this.#queue.started(this);
+    super.start();
+  }
+
+  override onApplied(entry: AppliedEntry): void {
+    this.#queue.ended(this, "applied");
+    super.onApplied(entry);
+  }
+
+  override onFailed(error: ParleyError): void {
+    this.#queue.ended(this, "failed");
+    super.onFailed(error);
   }
 }

@@ -51,8 +51,11 @@ export async function moveIn({
     const messages = Array.from({ length: random.between(1, BATCH_MAX) }, (_, at) =>
       said(first + at),
     );
+    const last = first + messages.length - 1;
+    // Exports have changes of old messages among the new ones.
+    if (count > 0) messages.splice(messages.length >> 1, 0, said(random.between(1, count)));
     if (await visitor.ask("importMessages", { messages }, ownerToken()))
-      count = Math.max(count, first + messages.length - 1);
+      count = Math.max(count, last);
   };
 
   while (!visitor.isStopped && ownerToken() === "") await visitor.pause(gapUsMean);

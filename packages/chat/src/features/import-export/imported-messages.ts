@@ -69,6 +69,7 @@ import {
 } from "../shared/import-store.ts";
 import { checkBotHolders } from "./access-rules.ts";
 import { mentionsOf, previewsOf, withFiles, withReactions } from "./imported-extras.ts";
+import { hasRisingKeys, Predecessors, storedImports } from "./predecessors.ts";
 
 const {
   IMPORTED_KIND_EDIT: EDIT,
@@ -92,10 +93,12 @@ const isGone = ({ kind }: ImportedMessage) => kind === DELETION || kind === MISS
 const importMessages = served("importMessages", async (node, { messages }, caller, actor) => {
   const { importMessagesMax: max } = LIMITS;
   ensure(messages.length <= max, `Import at most ${max} messages at once.`);
-  await node.becomeCurrent(caller);
+  if (needsCurrentState(node, messages, actor)) await node.becomeCurrent(caller);
   checkRank(node.accessCache.account(actor.accountId), "owner", "import");
   const response: ImportMessagesResponse = { added: 0, changed: 0, problems: [], revision: 0 };
-  const [lastKeys, lastSeqs] = [new Map<number, string>(), new Map<number, number>()];
+  const keys = { messages: messages.map(({ roomId, key }) => ({ roomId, key })) };
+  const predecessors = new Predecessors(await node.reads.ask(storedImports, keys, caller));
+  const lastSeqs = new Map<number, number>();
   // A signal would get a listener for each command, and they do no harm once nobody waits.
   const patient = { ...caller, signal: undefined };
   const submit = async (message: ImportedMessage, index: number) => {
@@ -105,9 +108,9 @@ const importMessages = served("importMessages", async (node, { messages }, calle
       // Servers of 0.3.0 refuse a card's link to a message, so none may get into their log.
       if (message.card.length > 0 && importsAsIn030(node.accessCache))
         checkStoredCard(message.card);
-      const afterKey = lastKeys.get(roomId) ?? "";
+      const afterKey = predecessors.keyIn(roomId);
       const command = node.command("importMessage", { message, afterKey }, actor);
-      if (message.kind !== EDIT) lastKeys.set(roomId, message.key);
+      predecessors.add(message);
       const { seq, added, changed } = ImportOutcome.decode(
         (await node.submit(command, patient)).response,
       );
@@ -125,6 +128,23 @@ const importMessages = served("importMessages", async (node, { messages }, calle
   await markRead(node, lastSeqs, patient, actor);
   return encode(ImportMessagesResponse, { ...response, revision: node.accessCache.appliedIndex });
 });
+
+/**
+ * Whether stale state could refuse a message wrongly, or take an old key for a new one. Otherwise
+ * the round trips of a read index are saved, since apply checks the owner again.
+ */
+function needsCurrentState(
+  { accessCache }: AskedNode,
+  messages: readonly ImportedMessage[],
+  actor: Actor,
+): boolean {
+  return (
+    !accessCache.account(actor.accountId)?.owner ||
+    importsAsIn030(accessCache) ||
+    messages.some(({ authorId }) => accessCache.account(authorId) === undefined) ||
+    !hasRisingKeys(messages)
+  );
+}
 
 /** Throws what is not the message's own fault. */
 function problemOf(error: ParleyError): ServerText {
@@ -356,5 +376,5 @@ function markThreadsRead(context: ApplyContext, membership: Membership): void {
 }
 
 export const IMPORTED_MESSAGES_FEATURE: Feature = {
-  operations: [importMessages, importMessage, markImportRead],
+  operations: [importMessages, importMessage, markImportRead, storedImports],
 };

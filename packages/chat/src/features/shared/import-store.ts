@@ -116,6 +116,11 @@ export function importedMessage({ db }: Rows, roomId: number, key: string): Mess
   return db.get(BY_KEY, roomId, clientIdOf(roomId, key));
 }
 
+/** Of the room's imported messages. Empty if it has none. */
+export function highestClientId({ db }: Rows, roomId: number): string {
+  return db.get(HIGHEST, roomId) ?? "";
+}
+
 /** Capitals and digits that tell this chat's exports from those of others. */
 export function originOfChat({ db }: Rows): string {
   return db.get(FIRST_ACCOUNT)?.createdAtMs.toString(36).toUpperCase() ?? "";
@@ -137,7 +142,7 @@ class ImportedMessages {
     const room = this.#state.liveRoom(roomId);
     if (room && this.#highest.has(roomId)) return room;
     if (!room || !wasImported(this.#state, roomId)) throw noRoom();
-    this.#highest.set(roomId, this.#state.db.get(HIGHEST, roomId) ?? "");
+    this.#highest.set(roomId, highestClientId(this.#state, roomId));
     return room;
   }
 
