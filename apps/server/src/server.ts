@@ -284,6 +284,7 @@ export class ParleyServer {
         knownPeers: this.#options.upkeep?.addresses.peers,
         join: config.join,
         isFirstStart,
+        hasJoinToken: config.isManaged,
         isWitness: self.isWitness,
         priority: self.priority,
         tuning: { ...config.tuning, standbySessionsBelow: this.#connectionsMax / 2 },

@@ -59,6 +59,8 @@ export interface ClusterConfig {
   readonly knownPeers?: readonly ConfiguredNode[] | undefined;
   /** Addresses of the cluster to join; empty for a founding member. */
   readonly join: readonly string[];
+  /** The cluster adds this node by itself, so no operator has to. */
+  readonly hasJoinToken?: boolean | undefined;
   /** This node has never run, so it need not listen for a cluster that misses it. */
   readonly isFirstStart?: boolean | undefined;
   /** How much this node is preferred as leader; 0 = no more than others. */

@@ -4,6 +4,7 @@ import {
   BootstrapState,
   MemberRole,
   messageOf,
+  ParleyError,
   PeerFrame,
   type PeerHello,
   PROTOCOL_VERSION,
@@ -54,7 +55,7 @@ const MEMBER: PeerHello = {
   toServerUuid: UUID,
 };
 
-type Configured = Pick<ClusterConfig, "nodes" | "join">;
+type Configured = Pick<ClusterConfig, "nodes" | "join" | "hasJoinToken">;
 
 /** An empty server. `say` sends it a member's frame; `standStill` passes time without timers. */
 function emptyServer(config: Configured, listen: (address: string) => Promise<string>) {
@@ -98,7 +99,7 @@ function emptyServer(config: Configured, listen: (address: string) => Promise<st
     logger: {
       debug() {},
       info: (_: object, text: string) => logged.push(text),
-      warn() {},
+      warn: (_: object, text: string) => logged.push(text),
       error() {},
     },
     transport: {
@@ -159,6 +160,19 @@ function founder(...ids: readonly number[]) {
 }
 
 const ADMITTED = { admission: { record: RECORD, address: "", refusal: undefined } };
+
+test.each([
+  { hasJoinToken: false, expected: ["waiting to join: add it"] },
+  { hasJoinToken: true, expected: [] },
+])("only a server without a join token asks to be added: $hasJoinToken", async (row) => {
+  const config = { nodes: [], join: ["node-1:7400"], hasJoinToken: row.hasJoinToken };
+  const { bootstrap, say, logged } = emptyServer(config, async () => "");
+  await bootstrap.begin();
+  say({ hello: MEMBER });
+  const refusal = new ParleyError("NOT_ADMITTED", "add it").toWire();
+  say({ admission: { record: undefined, address: "", refusal } });
+  expect(logged).toEqual(row.expected);
+});
 
 test("P9: one that is a member already, and was never told where to listen, listens before it is one", async () => {
   const heard: string[] = [];

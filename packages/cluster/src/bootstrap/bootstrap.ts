@@ -245,7 +245,8 @@ export class Bootstrap {
     if (this.#waits.has(what) || this.adoption !== undefined) return;
     if (this.#waits.size >= WAITS_MAX) this.#waits.clear();
     this.#waits.add(what);
-    const level = error?.reason === "NOT_READY" ? "debug" : "warn";
+    const isBeingAdded = error?.reason === "NOT_ADMITTED" && this.#config.hasJoinToken === true;
+    const level = isBeingAdded || error?.reason === "NOT_READY" ? "debug" : "warn";
     this.#ports.logger[level](
       { event: "waiting", reason: error?.reason ?? "" },
       `waiting to join: ${what}`,
