@@ -1,4 +1,4 @@
-import type { Room } from "@parley/client/browser";
+import { LIMITS, type Room } from "@parley/client/browser";
 import { useEffect, useRef, useState } from "react";
 import { Boundary, DialogBoundary, WentWrong } from "../../ui/boundary.tsx";
 import { useChat } from "../../ui/chat-context.ts";
@@ -24,8 +24,10 @@ export function RoomPage({ room, route }: { readonly room: Room; readonly route:
   const { run, problem, dismiss } = useAction();
   const field = useRef<Field>(null);
   const timeline = useTimeline(room, seq, thread);
+  // Of a larger room only a sample is loaded, and the others are looked up when they are needed.
+  const loadedCount = Math.min(room.memberCount, LIMITS.peopleMax + 1);
   // biome-ignore lint/correctness/useExhaustiveDependencies: reload when the member count changes
-  useEffect(() => chat.people.load(room.id), [chat, room.id, room.memberCount]);
+  useEffect(() => chat.people.load(room.id), [chat, room.id, loadedCount]);
   // The room's own panel shares its place with those of the features.
   const panel = useAdded("panels").find(({ isOpen }) => isOpen(route));
   const [tab, setTab] = useState<PanelTab>();

@@ -53,6 +53,21 @@ test("an author who came with the message is not asked for", async () => {
   expect(asked).toEqual([]);
 });
 
+test("whoever leaves the open room is dropped from its members without a request", async () => {
+  const { people, asked } = peopleOf();
+  const change = (roomId: number, id: number, role: 0 | 2) => {
+    const value = { roomId, account: { id } as Account, role, memberCount: 300 };
+    people.apply({ revision: 5, event: { $case: "membershipChanged", value } });
+  };
+  people.load(7);
+  await asked[0]?.answer("Ada", "Ben", "Cleo");
+  change(7, 1, 0);
+  change(8, 2, 0);
+  change(7, 3, 2);
+  expect(people.of(7).map(({ id }) => id)).toEqual([2, 3]);
+  expect(asked).toHaveLength(1);
+});
+
 test("an answer about a room that was left meanwhile is nothing any more", async () => {
   const { people, asked } = peopleOf();
   people.load(7);

@@ -69,6 +69,13 @@ export class People extends View {
 
   apply({ event, author }: Event): void {
     this.add(author);
+    if (event?.$case === "membershipChanged" && event.value.roomId === this.#roomId) {
+      const { account, role } = event.value;
+      if (!role && account && this.#membersById.has(account.id)) {
+        this.add(account);
+        this.#show(this.#members.filter(({ id }) => id !== account.id));
+      }
+    }
     if (event?.$case !== "accountChanged") return;
     setNewest(this.#told, event.value.id, event.value, TOLD_MAX);
     setNewest(this.#known, event.value.id, event.value, KNOWN_MAX);
