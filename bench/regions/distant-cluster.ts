@@ -90,7 +90,8 @@ export class DistantCluster implements AsyncDisposable {
   }
 
   #launch(id: number, words: readonly string[]): void {
-    const [command = "", ...args] = [...this.machines.on(id), ...words];
+    const [command = "", ...prefix] = this.machines.on(id);
+    const args = [...prefix, ...words];
     const child = this.#servers.start(command, args, { HOME: this.#servers.dir, NO_PROXY: "*" });
     this.#nodes.set(id, { words, child });
   }

@@ -3,9 +3,9 @@ import { CLUSTER_TUNING } from "../config.ts";
 import { sharedSettings } from "./settings.ts";
 
 test("a fixed election timeout differs from a default of the same length", () => {
-  const [fixed, growing] = [true, false].map((isElectionTimeoutFixed) => {
+  const settingsWith = (isElectionTimeoutFixed: boolean) => {
     const tuning = { ...CLUSTER_TUNING, isElectionTimeoutFixed };
     return sharedSettings({ nodeId: 1, nodes: [], join: [], stateVersion: 1, tuning });
-  });
-  expect(fixed).not.toEqual(growing);
+  };
+  expect(settingsWith(true)).not.toEqual(settingsWith(false));
 });
