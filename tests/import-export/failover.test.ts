@@ -61,9 +61,9 @@ test("an import is killed and loses its leader, and so does the export", SLOW, a
   for await (const chunk of chat.bytes())
     if (chunks.push(chunk) === 100) await three.startReady([await killLeader()]);
   expect(chat.counts).toMatchObject(COUNTS);
-  const numbers = [...String(Buffer.concat(chunks)).matchAll(/"text":"[^"]*number (\d+)/g)].map(
-    ([, it]) => Number(it),
-  );
+  // A formatted message has its words again in its blocks.
+  const ownText = /(?<!"type":"text",)"text":"[^"]*number (\d+)/g;
+  const numbers = [...String(Buffer.concat(chunks)).matchAll(ownText)].map(([, it]) => Number(it));
   expect(new Set(numbers).size).toBe(COUNTS.messages);
   // Each room has a thousand.
   expect(
