@@ -29,7 +29,7 @@ export const CHROMIUM = [NAMED, "/usr/bin/chromium-headless-shell", WHOLE_CHROMI
 
 /** Loaded directly, because the Playwright wrapper injects it again for every check. */
 const AXE_PACKAGE = createRequire(import.meta.url).resolve("@axe-core/playwright");
-const AXE = readFileSync(createRequire(AXE_PACKAGE).resolve("axe-core/axe.min.js"), "utf8");
+export const AXE = readFileSync(createRequire(AXE_PACKAGE).resolve("axe-core/axe.min.js"), "utf8");
 
 interface Axe {
   run(options: object): Promise<{
@@ -167,21 +167,20 @@ export async function hasNoViolations(
   // Every view has a heading once it has rendered.
   await page.locator("main h1").filter({ visible: true }).first().waitFor();
   if (!(await page.evaluate(() => "axe" in globalThis))) await putAxe(page);
-  const found = await page.evaluate(
-    async (only) => {
-      const { axe } = globalThis as unknown as { readonly axe: Axe };
-      const { violations } = await axe.run({
-        // Reporting passes would double the time.
-        resultTypes: ["violations"],
-        // WCAG 2.2 AA, which axe leaves out by itself.
-        rules: { "target-size": { enabled: true } },
-        ...(only.length === 0 ? {} : { runOnly: { type: "rule", values: only } }),
-      });
-      return violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html ?? ""}`);
-    },
-    [...rules],
-  );
-  expect(found, what).toEqual([]);
+  expect(await page.evaluate(findViolations, [...rules]), what).toEqual([]);
+}
+
+/** It runs in a page that has `AXE`. An empty list means all rules. */
+export async function findViolations(only: readonly string[]): Promise<string[]> {
+  const { axe } = globalThis as unknown as { readonly axe: Axe };
+  const { violations } = await axe.run({
+    // Reporting passes would double the time.
+    resultTypes: ["violations"],
+    // WCAG 2.2 AA, which axe leaves out by itself.
+    rules: { "target-size": { enabled: true } },
+    ...(only.length === 0 ? {} : { runOnly: { type: "rule", values: only } }),
+  });
+  return violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html ?? ""}`);
 }
 
 /** Checks both themes, which differ only in colour. */

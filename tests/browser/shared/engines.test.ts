@@ -13,6 +13,9 @@ import { BACKSPACE, CTRL, ENTER, SHIFT, TAB, Tab, UP } from "./engines/tab.ts";
 import { webkit } from "./engines/webkit.ts";
 
 const FIELD = ".composer [data-field]";
+const DESK = { x: 0, y: 0, width: 1440, height: 960 };
+/** Without a window manager, it has the focus only under the pointer, in the screen's middle. */
+const PHONE = { x: 500, y: 0, width: 500, height: 900 };
 const SENT = ".message[data-seq]";
 
 test.for([firefox, webkit])(
@@ -31,6 +34,8 @@ test.for([firefox, webkit])(
     if (engine === firefox) await undo(tab);
     await writeAndEdit(tab);
     await writeWithoutMarks(tab);
+    await writeWithInputMethod(tab, engine);
+    await writeByTouch(tab, engine);
     await attach(tab, join(home, "diagram.png"));
     await keepDraft(tab);
     await catchUp(tab, cluster, origin);
@@ -85,6 +90,7 @@ async function writeWithoutMarks(tab: Tab): Promise<void> {
   await tab.type(`${TAB}*see*${BACKSPACE} `);
   await tab.click(".composer button", "Link");
   await tab.see(".link-form :focus");
+  await expectNoViolations(tab);
   await tab.type(`the plan${TAB}example.org${ENTER}`);
   await tab.see(`${FIELD}:focus a`, "the plan");
   expect(await draftIn(tab)).toBe(
@@ -92,6 +98,40 @@ async function writeWithoutMarks(tab: Tab): Promise<void> {
   );
   await tab.type(ENTER);
   await tab.see(`${SENT} ol ol`, "*see* the plan");
+}
+
+async function writeWithInputMethod(tab: Tab, engine: Engine): Promise<void> {
+  await tab.type("- @maya ");
+  await tab.type("b", CTRL);
+  await engine.compose(tab.ask, "仮名");
+  await tab.type("!");
+  await expect.poll(() => draftIn(tab)).toBe("- @maya **仮名!**");
+  await tab.type(ENTER);
+  await tab.see(`${SENT} li strong`, "仮名!");
+}
+
+async function writeByTouch(tab: Tab, engine: Engine): Promise<void> {
+  // WebKitGTK's driver sends only a mouse's events, even for a finger.
+  const tap = (engine === webkit ? tab.click : tab.tap).bind(tab);
+  await tab.ask("SetWindowRect", PHONE);
+  await tap(".format-toggle");
+  await tap(".composer button", "Bulleted list");
+  await tab.see(`${FIELD}:focus li`);
+  await tab.type("milk for @ma");
+  await tap("[role=option]", "maya");
+  await tab.see(`${FIELD} .name-chip`);
+  await expectNoViolations(tab);
+  await tap(".composer [type=submit]");
+  await tab.see(`${SENT} li`, "milk for @maya");
+  await tab.ask("SetWindowRect", DESK);
+  await tab.see(".sidebar");
+}
+
+async function expectNoViolations(tab: Tab): Promise<void> {
+  // Text that still fades in has too little contrast.
+  const isMoving = "document.getAnimations().some((one) => one.playState === 'running')";
+  await expect.poll(() => tab.value(isMoving)).toBe(false);
+  expect(await tab.violations()).toEqual([]);
 }
 
 /** WebKit has no WebP encoder, so its preview is a JPEG, which can't be transparent. */
@@ -161,7 +201,7 @@ async function opened(engine: Engine): Promise<{ tab: Tab; home: string }> {
   const tab = new Tab(
     await engine.start(home, (end) => onTestFinished(async () => void (await end()))),
   );
-  await tab.ask("SetWindowRect", { width: 1440, height: 960 });
+  await tab.ask("SetWindowRect", DESK);
   return { tab, home };
 }
 

@@ -9,6 +9,8 @@ export interface Engine {
   readonly missing: string | undefined;
   /** `home` is an empty folder. Whatever it starts, it hands to `onEnd` at once. */
   start(home: string, onEnd: OnEnd): Promise<Driver>;
+  /** Writes at the cursor through an input method, and confirms with Enter. */
+  compose(ask: Driver, word: string): Promise<void>;
 }
 
 export type OnEnd = (end: () => Promise<unknown>) => void;

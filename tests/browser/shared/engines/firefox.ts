@@ -39,7 +39,7 @@ export const firefox: Engine = {
     const port = await freePort();
     writeFileSync(join(home, "user.js"), preferences(port, await freePort()));
     const args = ["--headless", "--marionette", "--no-remote", "--profile", home];
-    const env = { ...process.env, HOME: home };
+    const env = { ...process.env, HOME: home, MOZ_REMOTE_ALLOW_SYSTEM_ACCESS: "1" };
     const child = spawn(FIREFOX, args, { env, stdio: "ignore", detached: true });
     onEnd(() => endGroup(child));
     const socket = await dialled(port);
@@ -58,7 +58,25 @@ export const firefox: Engine = {
     await ask("NewSession");
     return ask;
   },
+  async compose(ask, word) {
+    await ask("ExecuteScript", { script: COMPOSE, args: [word], sandbox: "system" });
+  },
 };
+
+/** Firefox's own interface for input methods, which only a script with system access can use. */
+const COMPOSE = `return (async () => {
+  const method = Components.classes["@mozilla.org/text-input-processor;1"]
+    .createInstance(Components.interfaces.nsITextInputProcessor);
+  method.beginInputTransactionForTests(window);
+  for (const text of ["k", "か", arguments[0]]) {
+    method.setPendingCompositionString(text);
+    method.appendClauseToPendingComposition(text.length, method.ATTR_RAW_CLAUSE);
+    method.setCaretInPendingComposition(text.length);
+    method.flushPendingComposition();
+    await new Promise((resolve) => window.requestAnimationFrame(resolve));
+  }
+  method.commitComposition(new window.KeyboardEvent("", { key: "Enter", code: "Enter" }));
+})()`;
 
 async function dialled(port: number): Promise<Socket> {
   let socket = connect(port, "127.0.0.1");

@@ -1,5 +1,6 @@
 // What a person does in a tab, by real clicks and keys.
 import { until } from "../../../harness/until.ts";
+import { AXE, findViolations } from "../../chromium.ts";
 import type { Driver } from "./engine.ts";
 
 export const BACKSPACE = "\uE003";
@@ -42,6 +43,24 @@ export class Tab {
     await this.see(selector, words);
     const element = await this.value<object>(`${SHOWN}[0]`, selector, words);
     await this.ask("ElementClick", { id: Object.values(element)[0] });
+  }
+
+  async tap(selector: string, words = ""): Promise<void> {
+    await this.see(selector, words);
+    const origin = await this.value<object>(`${SHOWN}[0]`, selector, words);
+    const actions = [
+      { type: "pointerMove", origin, x: 0, y: 0 },
+      { type: "pointerDown", button: 0 },
+      { type: "pointerUp", button: 0 },
+    ];
+    const finger = { type: "pointer", id: "finger", parameters: { pointerType: "touch" }, actions };
+    await this.ask("PerformActions", { actions: [finger] });
+  }
+
+  /** What axe finds. */
+  violations(): Promise<unknown> {
+    const script = `${AXE}; globalThis.axe = window.axe; return (${findViolations})([])`;
+    return this.ask("ExecuteScript", { script, args: [] });
   }
 
   /** Types where the focus is, while the keys in `held` are down. */

@@ -5,6 +5,7 @@ import { existsSync, globSync } from "node:fs";
 import { freePort } from "../../../harness/ports.ts";
 import { until } from "../../../harness/until.ts";
 import { type Command, type Engine, endGroup, type OnEnd } from "./engine.ts";
+import { CTRL, ENTER, SHIFT, Tab } from "./tab.ts";
 
 const [BROWSER] = globSync("/usr/lib/*/webkit2gtk-4.1/MiniBrowser");
 const isHere = BROWSER && ["/usr/bin/WebKitWebDriver", "/usr/bin/Xvfb"].every(existsSync);
@@ -52,6 +53,14 @@ export const webkit: Engine = {
       const path = `session/${sessionId}/${PATHS[command].replace("ID", String(id))}`;
       return ask(path, parameters);
     };
+  },
+  // GTK's own input method takes each character as its number.
+  async compose(ask, word) {
+    const tab = new Tab(ask);
+    for (const character of word) {
+      await tab.type("u", CTRL + SHIFT);
+      await tab.type(`${character.codePointAt(0)?.toString(16)}${ENTER}`);
+    }
   },
 };
 
