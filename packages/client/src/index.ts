@@ -80,6 +80,7 @@ export {
   type ServerText,
   SINCE_0_3_0,
   SINCE_0_4_0,
+  SINCE_0_5_0,
   type Sidebar,
   type SidebarSection,
   type Subject,
@@ -118,6 +119,7 @@ export type { Carrier, CarrierEvents, CarrierLink } from "./releases/0.1.0/carri
 export type { CallName, CallOptions, CallResult } from "./requests/calls.ts";
 export type { SearchFields } from "./requests/search-pages.ts";
 export { setNewest } from "./set-newest.ts";
+export { knownSupportFor, type Support, supportFor } from "./state-version.ts";
 export {
   afterEvent,
   type CacheContents,

@@ -5,6 +5,8 @@ import {
   type ParleyClient,
   type Room,
   type RoomList,
+  type Support,
+  supportFor,
 } from "@parley/client/browser";
 import { createContext, useCallback, useContext, useEffect, useSyncExternalStore } from "react";
 import type { Chat } from "../chat/chat.ts";
@@ -59,6 +61,14 @@ export function useClient<T>(select: (client: ParleyClient) => T): T {
   const subscribe = useCallback((listener: () => void) => client.onState(listener), [client]);
   const get = () => select(client);
   return useSyncExternalStore(subscribe, get, get);
+}
+
+/**
+ * Whether all servers have reached a state version, such as `SINCE_0_4_0`. It is "unknown" while
+ * the page runs from its cache. Do what older servers need only if it is "unsupported".
+ */
+export function useSupport(since: number): Support {
+  return useClient((client) => supportFor(client, since));
 }
 
 /** Whether something holds for the user's own account. False until that is known. */

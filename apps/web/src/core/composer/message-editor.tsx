@@ -1,10 +1,9 @@
-import { type Attachment, LIMITS, type Message } from "@parley/client/browser";
+import { type Attachment, LIMITS, type Message, SINCE_0_3_0 } from "@parley/client/browser";
 import { hasMentionSign, type MessageText, namingsIn, proseOf } from "@parley/protocol/text";
 import { useEffect, useRef, useState } from "react";
 import type { Edit } from "../../chat/subjects.ts";
-import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
 import { keyNames } from "../../text/keys.ts";
-import { useChat } from "../../ui/chat-context.ts";
+import { useChat, useSupport } from "../../ui/chat-context.ts";
 import { withEmoji } from "../../ui/emoji/with-emoji.ts";
 import { FileIcon } from "../../ui/file-icon.tsx";
 import { fileSize, plainName, tooLongText } from "../../ui/format.ts";
@@ -117,7 +116,7 @@ function useEdit(message: Message, onDone: () => void) {
   const text: MessageText = edit;
   const isChanged = text.body !== message.body || !text.exact !== !message.exact;
   const tooLong = tooLongText(text.body, LIMITS.bodyBytesMax);
-  const canRemove = useIsSurelyUpgraded();
+  const canRemove = useSupport(SINCE_0_3_0) === "supported";
   const isRemoved = ({ fileId }: Attachment) => edit.removedFileIds.includes(fileId);
   const files = message.attachments.filter((file) => !isRemoved(file));
   const isEmpty = text.body.trim() === "";

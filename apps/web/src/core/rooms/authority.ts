@@ -1,10 +1,9 @@
-import { type Room, RoomRole } from "@parley/client/browser";
-import { useIsSurelyUpgraded } from "../../releases/0.3.0.ts";
-import { useIsGuest } from "../../ui/chat-context.ts";
+import { type Room, RoomRole, SINCE_0_4_0 } from "@parley/client/browser";
+import { useIsGuest, useSupport } from "../../ui/chat-context.ts";
 
 /** The room with the role that counts for managing it. A guest manages none, whatever its role. */
 export function useAuthority(room: Room): Room {
-  const [isGuest, isUpgraded] = [useIsGuest(), useIsSurelyUpgraded()];
+  const [isGuest, isUpgraded] = [useIsGuest(), useSupport(SINCE_0_4_0) === "supported"];
   const role = RoomRole.ROOM_ROLE_MEMBER;
   return isGuest && isUpgraded && room.role > role ? { ...room, role } : room;
 }

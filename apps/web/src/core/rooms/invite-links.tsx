@@ -1,7 +1,12 @@
-import { type Invite, invitePath, newSecret, RoomVisibility } from "@parley/client/browser";
+import {
+  type Invite,
+  invitePath,
+  newSecret,
+  RoomVisibility,
+  SINCE_0_4_0,
+} from "@parley/client/browser";
 import { useState } from "react";
-import { useIsSurelyUpgraded } from "../../releases/0.3.0.ts";
-import { useChat } from "../../ui/chat-context.ts";
+import { useChat, useSupport } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
 import { CopyButton } from "../../ui/copy-button.tsx";
 import { Choice, LinkField } from "../../ui/form.tsx";
@@ -34,7 +39,7 @@ export function InviteLinks({ room: { id: roomId, visibility }, run }: RoomPartP
   const [ttlMs, setTtlMs] = useState(7 * DAY_MS);
   const [link, setLink] = useState("");
   const [chosen, setChosen] = useState<"member" | "guest">();
-  const hasRoles = useIsSurelyUpgraded();
+  const hasRoles = useSupport(SINCE_0_4_0) === "supported";
   const proposed = visibility === RoomVisibility.ROOM_VISIBILITY_PUBLIC ? "member" : "guest";
   const role = hasRoles ? (chosen ?? proposed) : "member";
   const load = () => client.call("listInvites", { roomId });

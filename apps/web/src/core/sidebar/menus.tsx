@@ -1,8 +1,7 @@
 // The menus of the sidebar and of its rows, and their items in the open room's menu.
-import { type Room, unreadOf } from "@parley/client/browser";
+import { type Room, SINCE_0_3_0, unreadOf } from "@parley/client/browser";
 import { useEffect } from "react";
-import { useIsUpgraded } from "../../releases/0.2.0.ts";
-import { useChat, useRooms } from "../../ui/chat-context.ts";
+import { useChat, useRooms, useSupport } from "../../ui/chat-context.ts";
 import { isDirect } from "../../ui/format.ts";
 import { openHelp } from "../../ui/help.tsx";
 import type { Run } from "../../ui/hooks.ts";
@@ -42,7 +41,12 @@ export function SidebarMenu({ run, ...popup }: MenuProps) {
     startsGroup: true,
     onSelect: openHelp,
   };
-  const items = [useIsUpgraded() && quiet, markAll, <NewSectionEntry key="section" />, help];
+  const items = [
+    useSupport(SINCE_0_3_0) !== "unsupported" && quiet,
+    markAll,
+    <NewSectionEntry key="section" />,
+    help,
+  ];
   return <MenuPopup label={t("sidebar.options")} items={items} {...popup} />;
 }
 
@@ -65,7 +69,7 @@ export function RowMenu({ roomId, run, ...popup }: MenuProps & { readonly roomId
 /** Only a conversation that is read can be closed, so that closing hides nothing new. */
 export function ReadOrClose({ room }: { readonly room: Room }) {
   const chat = useChat();
-  const canArrange = useIsUpgraded();
+  const canArrange = useSupport(SINCE_0_3_0) !== "unsupported";
   const isOpen = useRoute().roomId === room.id;
   if (unreadOf(room).unread > 0 || room.markedSeq > 0) {
     const onSelect = () => markAsRead(chat, room);

@@ -1,5 +1,5 @@
 // The sidebar's sections. `sections.ts` decides what is in them.
-import type { Room, Sidebar } from "@parley/client/browser";
+import { type Room, SINCE_0_3_0, type Sidebar } from "@parley/client/browser";
 import {
   type ReactNode,
   useEffect,
@@ -10,8 +10,7 @@ import {
   useSyncExternalStore,
 } from "react";
 import { draftedRooms } from "../../chat/local-storage.ts";
-import { useIsUpgraded } from "../../releases/0.2.0.ts";
-import { useChat, useIsGuest, useRooms, useShown } from "../../ui/chat-context.ts";
+import { useChat, useIsGuest, useRooms, useShown, useSupport } from "../../ui/chat-context.ts";
 import { isDirect, isUnread, peerOf, plainName } from "../../ui/format.ts";
 import { type Run, useIsPhone } from "../../ui/hooks.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
@@ -62,7 +61,7 @@ export const RoomList = memo(function RoomList({ openRoomId, run }: RoomListProp
   const { sections, sidebar } = useSections(openRoomId, useIsAiming(list) || menu.isOpen, listsAll);
   const focus = useListFocus(list);
   const isPhone = useIsPhone();
-  const canArrange = useIsUpgraded();
+  const canArrange = useSupport(SINCE_0_3_0) !== "unsupported";
   const choose = (choice: Partial<Sidebar>) => run(() => client.call("updateSidebar", choice));
   const fold = (name: Exclude<SectionName, "forYou">, folded: boolean) =>
     typeof name === "string"

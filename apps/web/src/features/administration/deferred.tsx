@@ -1,7 +1,7 @@
+import { SINCE_0_3_0 } from "@parley/client/browser";
 import type { DeferredAdditions } from "../../core/feature.ts";
 import type { RoomPartProps } from "../../core/rooms/room-panel.tsx";
-import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
-import { useAdministers, useChat } from "../../ui/chat-context.ts";
+import { useAdministers, useChat, useSupport } from "../../ui/chat-context.ts";
 import { Switch } from "../../ui/form.tsx";
 import { Icon } from "../../ui/icon.tsx";
 import { partOnDemand } from "../../ui/lazy.tsx";
@@ -49,7 +49,7 @@ function Rules({ room, run }: RoomPartProps) {
     />
   );
   return (
-    useIsSurelyUpgraded() && (
+    useSupport(SINCE_0_3_0) === "supported" && (
       <>
         {rule("announcements", t("rules.announcements"))}
         {rule("archived", t("rules.archived"))}

@@ -1,4 +1,5 @@
-import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
+import { SINCE_0_3_0 } from "@parley/client/browser";
+import { useSupport } from "../../ui/chat-context.ts";
 import { PAGE } from "../../ui/file-icon.tsx";
 import { partOnDemand } from "../../ui/lazy.tsx";
 import { MenuEntry } from "../../ui/menu-entry.tsx";
@@ -10,7 +11,7 @@ const Panel = partOnDemand(async () => (await import("./on-demand/files-panel.ts
 export function FilesItem() {
   const icon = { name: "file", outline: PAGE };
   return (
-    useIsSurelyUpgraded() && (
+    useSupport(SINCE_0_3_0) === "supported" && (
       <MenuEntry icon={icon} label={t("files.of")} onSelect={() => showPanel(Panel)} />
     )
   );

@@ -8,13 +8,13 @@ import {
   type NotificationLevel,
   type NotificationSettings,
   type QuietHours,
+  SINCE_0_3_0,
+  SINCE_0_4_0,
 } from "@parley/client/browser";
 import { useId, useState, useSyncExternalStore } from "react";
 import type { SettingProps } from "../../core/feature.ts";
-import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
-import { useIsSurelyUpgraded as useHasQuietDays } from "../../releases/0.3.0.ts";
 import { dateFormat } from "../../text/locale.ts";
-import { useChat } from "../../ui/chat-context.ts";
+import { useChat, useSupport } from "../../ui/chat-context.ts";
 import { Choice, Field, Form, Switch } from "../../ui/form.tsx";
 import { bytesOf, clockTime } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
@@ -51,8 +51,8 @@ export function AccountSettings({ run }: SettingProps) {
   const own = notificationsOf(chat);
   const settings = useStore(own);
   const choice = useSyncExternalStore(notifySettings.subscribe, notifyChoice);
-  const isShared = useIsSurelyUpgraded();
-  const hasQuietDays = useHasQuietDays();
+  const isShared = useSupport(SINCE_0_3_0) === "supported";
+  const hasQuietDays = useSupport(SINCE_0_4_0) === "supported";
   const change: PartProps["change"] = (fields, done) =>
     run(() => chat.client.call("setNotifications", fields).then(() => own.load()), done);
   // With older servers, a browser has only its own two levels.

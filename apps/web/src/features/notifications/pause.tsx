@@ -1,7 +1,8 @@
 // Pausing notifications, and being away. Both hold on all devices, and others see them. While a
 // server of 0.3.0 is in the cluster, a pause holds only in this browser.
-import { useIsSurelyUpgraded } from "../../releases/0.3.0.ts";
-import { serverNowMs, useChat, useOwnAccount } from "../../ui/chat-context.ts";
+
+import { SINCE_0_4_0 } from "@parley/client/browser";
+import { serverNowMs, useChat, useOwnAccount, useSupport } from "../../ui/chat-context.ts";
 import { Choice } from "../../ui/form.tsx";
 import { isDate, momentName } from "../../ui/format.ts";
 import { useRenderAfter, useStore } from "../../ui/hooks.ts";
@@ -23,7 +24,7 @@ const pauseTexts = () =>
 
 function usePause() {
   const chat = useChat();
-  const isShared = useIsSurelyUpgraded();
+  const isShared = useSupport(SINCE_0_4_0) === "supported";
   const { pausedUntilMs = 0 } = useStore(notificationsOf(chat));
   const nowMs = serverNowMs(chat);
   useRenderAfter(pausedUntilMs - nowMs);
@@ -47,7 +48,7 @@ export function AvailabilityMenu() {
   const label = t(away ? "away.end" : "away.begin");
   const items = [
     ...pauses,
-    useIsSurelyUpgraded() && { label, startsGroup: true, onSelect: setAway },
+    useSupport(SINCE_0_4_0) === "supported" && { label, startsGroup: true, onSelect: setAway },
   ];
   return (
     <Menu icon="moon" label={t("away.menu")} items={items}>

@@ -5,10 +5,10 @@ import {
   levelIn,
   type NotificationLevel,
   type Room,
+  SINCE_0_3_0,
 } from "@parley/client/browser";
 import { useId } from "react";
-import { useIsSurelyUpgraded } from "../../releases/0.2.0.ts";
-import { useChat } from "../../ui/chat-context.ts";
+import { useChat, useSupport } from "../../ui/chat-context.ts";
 import { isDirect } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { MenuEntry } from "../../ui/menu-entry.tsx";
@@ -29,7 +29,7 @@ export function RoomLevels({ room }: { readonly room: Room }) {
   const chat = useChat();
   const id = useId();
   const settings = useStore(notificationsOf(chat));
-  const hasLevels = useIsSurelyUpgraded();
+  const hasLevels = useSupport(SINCE_0_3_0) === "supported";
   const wantsAll = notifyChoice() === "all";
   // Every direct message is personal, so the two loud levels are one there.
   const shown = (level: NotificationLevel) =>

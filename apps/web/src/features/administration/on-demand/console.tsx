@@ -1,11 +1,10 @@
 // The admins' console. Each screen has an address, and loads its data when it is opened.
 
+import { SINCE_0_3_0, SINCE_0_4_0 } from "@parley/client/browser";
 import type { FC } from "react";
 import { Added } from "../../../core/additions.tsx";
-import { useIsUpgraded } from "../../../releases/0.2.0.ts";
-import { useIsSurelyUpgraded } from "../../../releases/0.3.0.ts";
 import type { HelpPath } from "../../../text/problem-help.ts";
-import { useAdministers, useClient, useOwnAccount } from "../../../ui/chat-context.ts";
+import { useAdministers, useClient, useOwnAccount, useSupport } from "../../../ui/chat-context.ts";
 import { HelpLink } from "../../../ui/help.tsx";
 import type { Run } from "../../../ui/hooks.ts";
 import { Status } from "../../../ui/parts.tsx";
@@ -129,8 +128,11 @@ const bringIntoView = (link: HTMLElement | null) =>
 export function Console() {
   const isAdmin = useAdministers();
   const isKnown = useClient(({ account }) => account !== undefined);
-  const isUpgraded = useIsUpgraded();
-  const [isOwner, isNewest] = [useOwnAccount(({ owner }) => owner), useIsSurelyUpgraded()];
+  const isUpgraded = useSupport(SINCE_0_3_0) !== "unsupported";
+  const [isOwner, isNewest] = [
+    useOwnAccount(({ owner }) => owner),
+    useSupport(SINCE_0_4_0) === "supported",
+  ];
   // Servers of 0.2.0 have only the choice of who can sign up.
   const known = SCREENS.filter(({ name }) => isUpgraded || name === "sign-in");
   const screens = known.filter(({ name }) => name !== "import" || (isOwner && isNewest));

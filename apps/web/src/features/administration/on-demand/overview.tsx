@@ -1,9 +1,13 @@
 // What needs an admin, and the team's figures.
 
-import { AccountRole, type CallResult, isUnlimitedQuota } from "@parley/client/browser";
-import { useIsSurelyUpgraded } from "../../../releases/0.3.0.ts";
+import {
+  AccountRole,
+  type CallResult,
+  isUnlimitedQuota,
+  SINCE_0_4_0,
+} from "@parley/client/browser";
 import type { HelpPath } from "../../../text/problem-help.ts";
-import { useChat } from "../../../ui/chat-context.ts";
+import { useChat, useSupport } from "../../../ui/chat-context.ts";
 import { fileSize, shortMoment } from "../../../ui/format.ts";
 import { HelpLink } from "../../../ui/help.tsx";
 import { useLoaded } from "../../../ui/hooks.ts";
@@ -27,7 +31,7 @@ export function Overview() {
   const { client } = useChat();
   const { value, problem, reload } = useLoaded(() => client.call("getOverview"));
   useRefresh(reload, REFRESH_MS);
-  const hasReview = useIsSurelyUpgraded();
+  const hasReview = useSupport(SINCE_0_4_0) === "supported";
   return (
     <>
       <ScreenHeader title={t("console.overview")} />

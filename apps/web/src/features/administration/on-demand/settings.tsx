@@ -5,6 +5,7 @@ import {
   LIMITS,
   newSecret,
   type ParleyClient,
+  SINCE_0_4_0,
   type Team,
 } from "@parley/client/browser";
 import { LANGUAGES } from "@parley/languages";
@@ -12,8 +13,7 @@ import { useId } from "react";
 import { brand } from "../../../chat/team.ts";
 import { useAdded } from "../../../core/additions.tsx";
 import { logoOf } from "../../../core/sign-in/on-demand/logo-field.tsx";
-import { useIsSurelyUpgraded } from "../../../releases/0.3.0.ts";
-import { useChat, useOwnAccount } from "../../../ui/chat-context.ts";
+import { useChat, useOwnAccount, useSupport } from "../../../ui/chat-context.ts";
 import { Choice, FileButton, Form } from "../../../ui/form.tsx";
 import { type Run, useLoaded, useStore } from "../../../ui/hooks.ts";
 import { Button } from "../../../ui/parts.tsx";
@@ -37,7 +37,7 @@ export function TeamSettings({ run }: ScreenProps) {
   const { client } = useChat();
   const [team, { logo }] = [useTeam(), useStore(brand)];
   const update = useUpdate(run);
-  const hasLanguages = useIsSurelyUpgraded();
+  const hasLanguages = useSupport(SINCE_0_4_0) === "supported";
   const setLogo = (file?: File) =>
     file && run(async () => client.call("updateTeam", { logo: await logoOf(file) }), saved());
   return (

@@ -1,7 +1,7 @@
-import type { Room } from "@parley/client/browser";
+import { type Room, SINCE_0_3_0 } from "@parley/client/browser";
 import type { DeferredAdditions } from "../../../core/feature.ts";
 import { useAuthority } from "../../../core/rooms/authority.ts";
-import { useIsSurelyUpgraded } from "../../../releases/0.2.0.ts";
+import { useSupport } from "../../../ui/chat-context.ts";
 import { isRoomAdmin } from "../../../ui/format.ts";
 import { partOnDemand } from "../../../ui/lazy.tsx";
 import { MenuEntry } from "../../../ui/menu-entry.tsx";
@@ -27,7 +27,7 @@ function WebhooksItem({ room }: { readonly room: Room }) {
   const open = useOpenDialog();
   const show = async () => open((await dialogs()).WebhooksDialog, { isOfRoom: true });
   const authority = useAuthority(room);
-  const isOffered = useIsSurelyUpgraded() && isRoomAdmin(authority);
+  const isOffered = useSupport(SINCE_0_3_0) === "supported" && isRoomAdmin(authority);
   return isOffered && <MenuEntry icon="link" label={t("bots.webhooks")} onSelect={show} />;
 }
 
@@ -35,7 +35,7 @@ function BotsButton() {
   const open = useOpenDialog();
   const show = async () => open((await dialogs()).BotsDialog);
   return (
-    useIsSurelyUpgraded() && (
+    useSupport(SINCE_0_3_0) === "supported" && (
       <div className="toggle">
         <span className="spacer">{t("bots.what")}</span>
         <Button label={t("bots.manage")} onClick={show} />

@@ -1,5 +1,6 @@
+import { PEOPLE_SINCE } from "@parley/client/browser";
 import type { DeferredAdditions, SettingProps } from "../../../core/feature.ts";
-import { useIsUpgraded } from "../../../releases/0.1.0.ts";
+import { useSupport } from "../../../ui/chat-context.ts";
 import { partOnDemand } from "../../../ui/lazy.tsx";
 import { unfilled } from "./texts.ts";
 
@@ -16,5 +17,5 @@ export const additions: DeferredAdditions = {
 };
 
 function PictureSetting(props: SettingProps) {
-  return useIsUpgraded() && <OwnPicture {...props} />;
+  return useSupport(PEOPLE_SINCE) !== "unsupported" && <OwnPicture {...props} />;
 }

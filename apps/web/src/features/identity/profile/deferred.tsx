@@ -1,12 +1,10 @@
-import { LIMITS, ownTimeZone, timeIn } from "@parley/client/browser";
+import { LIMITS, ownTimeZone, SINCE_0_3_0, SINCE_0_4_0, timeIn } from "@parley/client/browser";
 import { LANGUAGES } from "@parley/languages";
 import { useState } from "react";
 import { browserLanguage, chooseLanguage } from "../../../chat/language.ts";
 import type { DeferredAdditions, SettingProps } from "../../../core/feature.ts";
-import { useIsSurelyUpgraded } from "../../../releases/0.2.0.ts";
-import { useIsSurelyUpgraded as useKeepsLanguage } from "../../../releases/0.3.0.ts";
 import { locale } from "../../../text/locale.ts";
-import { serverNowMs, useChat } from "../../../ui/chat-context.ts";
+import { serverNowMs, useChat, useSupport } from "../../../ui/chat-context.ts";
 import { Choice, Field, Form, Switch } from "../../../ui/form.tsx";
 import { plainName } from "../../../ui/format.ts";
 import { useLoaded, useRenderAfter } from "../../../ui/hooks.ts";
@@ -30,7 +28,7 @@ const BRIEFCASE = { name: "briefcase", outline: "M4 8h16v11H4zM9 8V5h6v3M4 13h16
 /** Without an id, one's own. There are none while some server is older. */
 function useDetails(accountId = 0) {
   const { client } = useChat();
-  const isOffered = useIsSurelyUpgraded();
+  const isOffered = useSupport(SINCE_0_3_0) === "supported";
   const load = async () =>
     isOffered ? client.call("getProfileDetails", { accountId }) : undefined;
   return useLoaded(load, isOffered && accountId);
@@ -40,7 +38,7 @@ function useDetails(accountId = 0) {
 function FollowAccount() {
   const { client } = useChat();
   const { value: own } = useDetails();
-  const hasLanguages = useKeepsLanguage();
+  const hasLanguages = useSupport(SINCE_0_4_0) === "supported";
   const [timeZone, language] = [ownTimeZone(), browserLanguage()];
   const news = own && {
     ...(!own.timeHidden && own.timeZone !== timeZone && { timeZone }),
@@ -65,7 +63,7 @@ function LanguageChoice({ run }: SettingProps) {
       });
     });
   const automatic = t("profile.automatic", { language: LANGUAGES[browserLanguage()] });
-  if (!useKeepsLanguage() || own === undefined) return null;
+  if (useSupport(SINCE_0_4_0) !== "supported" || own === undefined) return null;
   return (
     <Choice
       label={t("profile.language")}

@@ -1,9 +1,9 @@
 // Setting one's own status. The core shows everybody's beside their name.
 
+import { PEOPLE_SINCE } from "@parley/client/browser";
 import type { Feature } from "../../../core/feature.ts";
 import { statusText, useStatus } from "../../../core/people/status.tsx";
-import { useIsUpgraded } from "../../../releases/0.1.0.ts";
-import { useAccount, useChat } from "../../../ui/chat-context.ts";
+import { useAccount, useChat, useSupport } from "../../../ui/chat-context.ts";
 import { lazyPart } from "../../../ui/lazy.tsx";
 import { useOpenDialog } from "../../../ui/open-dialog.ts";
 import { Button } from "../../../ui/parts.tsx";
@@ -20,7 +20,7 @@ export const status: Feature = {
 function OwnStatus() {
   const open = useOpenDialog();
   const own = useStatus(useAccount(useChat().accountId));
-  if (!useIsUpgraded()) return null;
+  if (useSupport(PEOPLE_SINCE) === "unsupported") return null;
   return (
     <Button
       label={own ? statusText(own) : t("status.set")}

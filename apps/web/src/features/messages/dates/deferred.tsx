@@ -1,8 +1,7 @@
-import { localStamp, type Room } from "@parley/client/browser";
+import { localStamp, type Room, SINCE_0_3_0 } from "@parley/client/browser";
 import type { Chat } from "../../../chat/chat.ts";
 import type { DeferredAdditions } from "../../../core/feature.ts";
-import { useIsSurelyUpgraded } from "../../../releases/0.2.0.ts";
-import { serverNowMs, useChat } from "../../../ui/chat-context.ts";
+import { serverNowMs, useChat, useSupport } from "../../../ui/chat-context.ts";
 import { Field, Form, type Submit } from "../../../ui/form.tsx";
 import { useAction } from "../../../ui/hooks.ts";
 import type { IconName } from "../../../ui/icon.tsx";
@@ -47,7 +46,7 @@ function Leaps({ room }: { readonly room: Room }) {
   };
   return (
     <>
-      {useIsSurelyUpgraded() && (
+      {useSupport(SINCE_0_3_0) === "supported" && (
         <>
           <MenuEntry icon="clock" label={t("dates.week")} onSelect={back(7)} />
           <MenuEntry icon="clock" label={t("dates.month")} onSelect={back(30)} />
@@ -67,7 +66,9 @@ function DateItem({ atMs }: { readonly room: Room; readonly atMs?: number }) {
   const open = useOpenDialog();
   const ask = () => open(DateDialog, { text: dayOf(atMs ?? serverNowMs(chat)), isOfRoom: true });
   return (
-    useIsSurelyUpgraded() && <MenuEntry icon={CALENDAR} label={t("dates.menu")} onSelect={ask} />
+    useSupport(SINCE_0_3_0) === "supported" && (
+      <MenuEntry icon={CALENDAR} label={t("dates.menu")} onSelect={ask} />
+    )
   );
 }
 

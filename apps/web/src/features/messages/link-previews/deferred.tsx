@@ -1,7 +1,11 @@
-import type { Attachment, LinkPreview, Message } from "@parley/client/browser";
+import {
+  type Attachment,
+  type LinkPreview,
+  type Message,
+  SINCE_0_3_0,
+} from "@parley/client/browser";
 import type { DeferredAdditions, SettingProps } from "../../../core/feature.ts";
-import { useIsSurelyUpgraded } from "../../../releases/0.2.0.ts";
-import { useBlocked, useChat } from "../../../ui/chat-context.ts";
+import { useBlocked, useChat, useSupport } from "../../../ui/chat-context.ts";
 import { Switch } from "../../../ui/form.tsx";
 import { useLoaded } from "../../../ui/hooks.ts";
 import { IconButton } from "../../../ui/icon.tsx";
@@ -54,7 +58,7 @@ function Picture({ file }: { readonly file: Attachment }) {
 
 function PreviewsSwitch({ run }: SettingProps) {
   const { client } = useChat();
-  const isUpgraded = useIsSurelyUpgraded();
+  const isUpgraded = useSupport(SINCE_0_3_0) === "supported";
   const load = async () => (isUpgraded ? await client.call("getLinkPreviews") : undefined);
   const { value, reload } = useLoaded(load, isUpgraded);
   const set = (enabled: boolean) =>

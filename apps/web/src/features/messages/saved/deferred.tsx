@@ -1,6 +1,6 @@
+import { PEOPLE_SINCE } from "@parley/client/browser";
 import type { DeferredAdditions, MessageMenuProps } from "../../../core/feature.ts";
-import { useIsUpgraded } from "../../../releases/0.1.0.ts";
-import { useChat } from "../../../ui/chat-context.ts";
+import { useChat, useSupport } from "../../../ui/chat-context.ts";
 import { MenuEntry } from "../../../ui/menu-entry.tsx";
 import { goToView } from "../../../ui/route.ts";
 import { BOOKMARK } from "./icon.ts";
@@ -30,6 +30,8 @@ function SaveItem({ message, run }: MessageMenuProps) {
   const label = t(isSaved ? "saved.remove" : "saved.add");
   const toggle = () => run(() => client.call("saveMessage", { roomId, seq, saved: !isSaved }));
   return (
-    useIsUpgraded() && <MenuEntry icon={BOOKMARK} label={label} shortcut="S" onSelect={toggle} />
+    useSupport(PEOPLE_SINCE) !== "unsupported" && (
+      <MenuEntry icon={BOOKMARK} label={label} shortcut="S" onSelect={toggle} />
+    )
   );
 }

@@ -1,10 +1,9 @@
 // The saved messages, as a part of Later.
-import type { Event, Message } from "@parley/client/browser";
+import { type Event, type Message, PEOPLE_SINCE } from "@parley/client/browser";
 import { useEffect, useMemo, useRef, useState } from "react";
 import { loadPages } from "../../../chat/pages.ts";
 import { ExcerptButton } from "../../../core/messages/excerpt.tsx";
-import { useIsUpgraded } from "../../../releases/0.1.0.ts";
-import { useChat } from "../../../ui/chat-context.ts";
+import { useChat, useSupport } from "../../../ui/chat-context.ts";
 import { useAction, useLoaded, useStore } from "../../../ui/hooks.ts";
 import { IconButton } from "../../../ui/icon.tsx";
 import { Alert, QuietButton } from "../../../ui/parts.tsx";
@@ -18,7 +17,7 @@ export function useSavedList() {
   const [pages, setPages] = useState(1);
   const ids = useStore(savedOf(chat));
   const roomCount = useStore(sync.rooms).rooms.length;
-  const wanted = useIsUpgraded() ? pages : 0;
+  const wanted = useSupport(PEOPLE_SINCE) !== "unsupported" ? pages : 0;
   const key = useMemo(() => [ids, roomCount, wanted], [ids, roomCount, wanted]);
   const ask = (pageToken: string) => client.call("listSaved", { pageToken });
   const load = async () => (wanted === 0 ? [] : await loadPages(wanted, ask));

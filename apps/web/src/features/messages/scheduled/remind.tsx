@@ -1,10 +1,9 @@
 // Setting a reminder: from a message's menu, from the view, or with /remind.
-import { LIMITS, type Message } from "@parley/client/browser";
+import { LIMITS, type Message, SINCE_0_3_0 } from "@parley/client/browser";
 import { useState } from "react";
 import type { Chat } from "../../../chat/chat.ts";
 import type { CommandContext, MessageMenuProps } from "../../../core/feature.ts";
-import { useIsSurelyUpgraded } from "../../../releases/0.2.0.ts";
-import { serverNowMs, useChat } from "../../../ui/chat-context.ts";
+import { serverNowMs, useChat, useSupport } from "../../../ui/chat-context.ts";
 import { MenuEntry } from "../../../ui/menu-entry.tsx";
 import type { Closable } from "../../../ui/modal.tsx";
 import { useOpenDialog } from "../../../ui/open-dialog.ts";
@@ -38,7 +37,9 @@ export function RemindItem({ message }: MessageMenuProps) {
       />
     ));
   return (
-    useIsSurelyUpgraded() && <MenuEntry icon="clock" label={t("later.remind")} onSelect={ask} />
+    useSupport(SINCE_0_3_0) === "supported" && (
+      <MenuEntry icon="clock" label={t("later.remind")} onSelect={ask} />
+    )
   );
 }
 

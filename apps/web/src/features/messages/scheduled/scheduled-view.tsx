@@ -1,5 +1,7 @@
 // Later: reminders, scheduled messages, drafts and saved messages.
-import { useIsSurelyUpgraded } from "../../../releases/0.2.0.ts";
+
+import { SINCE_0_3_0 } from "@parley/client/browser";
+import { useSupport } from "../../../ui/chat-context.ts";
 import { useOpenDialog } from "../../../ui/open-dialog.ts";
 import { EmptyState, QuietButton, Status } from "../../../ui/parts.tsx";
 import { SavedGroup, useSavedList } from "../saved/saved-group.tsx";
@@ -11,7 +13,7 @@ import { t } from "./texts.ts";
 
 export function LaterView() {
   const open = useOpenDialog();
-  const hasLater = useIsSurelyUpgraded();
+  const hasLater = useSupport(SINCE_0_3_0) === "supported";
   const items = useLater() ?? (hasLater ? undefined : []);
   const [drafts, saved] = [useDrafts(), useSavedList()];
   const waiting = items?.filter((item) => !isDue(item)) ?? [];

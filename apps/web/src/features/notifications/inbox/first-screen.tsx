@@ -1,8 +1,9 @@
 // Part of the welcome page. It gives way to the inbox if anything is addressed to the user.
+
+import { SINCE_0_3_0 } from "@parley/client/browser";
 import { useEffect, useState } from "react";
 import type { Chat } from "../../../chat/chat.ts";
-import { useIsSurelyUpgraded } from "../../../releases/0.2.0.ts";
-import { useChat, useRooms } from "../../../ui/chat-context.ts";
+import { useChat, useRooms, useSupport } from "../../../ui/chat-context.ts";
 import { useIsPhone, useWindowEvent } from "../../../ui/hooks.ts";
 import { isDialogOpen } from "../../../ui/modal.tsx";
 import { Button } from "../../../ui/parts.tsx";
@@ -20,7 +21,7 @@ const AWAY_MS = 30 * 60 * 1000;
 export function FirstScreen() {
   const isPhone = useIsPhone();
   const { count, hasReactions } = useWaiting();
-  const isListed = useIsSurelyUpgraded();
+  const isListed = useSupport(SINCE_0_3_0) === "supported";
   const isWaiting = count > 0 || hasReactions;
   useEffect(() => {
     if (isListed && isWaiting && !isPhone) showInbox();

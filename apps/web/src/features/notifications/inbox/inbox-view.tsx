@@ -1,6 +1,8 @@
 // The inbox's frame: its filters, and its place beside the conversation.
-import { useIsUpgraded } from "../../../releases/0.2.0.ts";
+
+import { SINCE_0_3_0 } from "@parley/client/browser";
 import { keyNames } from "../../../text/keys.ts";
+import { useSupport } from "../../../ui/chat-context.ts";
 import { useWindowEvent } from "../../../ui/hooks.ts";
 import { isFreeEscape } from "../../../ui/modal.tsx";
 import { EmptyState } from "../../../ui/parts.tsx";
@@ -21,7 +23,7 @@ const LABELS = {
 export function InboxView() {
   const route = useRoute();
   // Servers of 0.2.0 make no lists.
-  const hasLists = useIsUpgraded();
+  const hasLists = useSupport(SINCE_0_3_0) !== "unsupported";
   const asked = FILTERS.find((name) => name === (route.view ?? route.list)) ?? "inbox";
   const filter = hasLists ? asked : "catch-up";
   useWindowEvent("keydown", (event) => {

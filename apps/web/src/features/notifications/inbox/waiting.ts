@@ -7,12 +7,12 @@ import {
   addressedIn,
   type Observable,
   type Room,
+  SINCE_0_3_0,
 } from "@parley/client/browser";
 import { useEffect, useSyncExternalStore } from "react";
 import { perChat } from "../../../chat/per-chat.ts";
 import { listedOf } from "../../../chat/seen.ts";
-import { useIsSurelyUpgraded } from "../../../releases/0.2.0.ts";
-import { useChat, useRooms } from "../../../ui/chat-context.ts";
+import { useChat, useRooms, useSupport } from "../../../ui/chat-context.ts";
 import { isDirect } from "../../../ui/format.ts";
 import { useRoute } from "../../../ui/route.ts";
 import { isDue, useLater } from "../../messages/scheduled/state.ts";
@@ -33,7 +33,8 @@ const NOT_ASKED: Observable<undefined> = {
 
 function useUncounted(): readonly ActivityItem[] {
   const chat = useChat();
-  const { subscribe, getSnapshot } = useIsSurelyUpgraded() ? uncountedOf(chat) : NOT_ASKED;
+  const { subscribe, getSnapshot } =
+    useSupport(SINCE_0_3_0) === "supported" ? uncountedOf(chat) : NOT_ASKED;
   return useSyncExternalStore(subscribe, () => getSnapshot()?.items) ?? [];
 }
 

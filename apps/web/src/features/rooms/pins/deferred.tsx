@@ -1,7 +1,7 @@
+import { SINCE_0_3_0 } from "@parley/client/browser";
 import type { DeferredAdditions, MessageMenuProps } from "../../../core/feature.ts";
 import type { RoomPartProps } from "../../../core/rooms/room-panel.tsx";
-import { useIsSurelyUpgraded } from "../../../releases/0.2.0.ts";
-import { useChat } from "../../../ui/chat-context.ts";
+import { useChat, useSupport } from "../../../ui/chat-context.ts";
 import { Switch } from "../../../ui/form.tsx";
 import { isDirect, isRoomAdmin } from "../../../ui/format.ts";
 import { MenuEntry } from "../../../ui/menu-entry.tsx";
@@ -39,7 +39,7 @@ function PinningSwitch({ room, run }: RoomPartProps) {
   const set = (membersPin: boolean) =>
     run(() => client.call("setPinning", { roomId: room.id, membersPin }), t("pins.changed"));
   return (
-    useIsSurelyUpgraded() && (
+    useSupport(SINCE_0_3_0) === "supported" && (
       <Switch
         label={t("pins.byMembers")}
         checked={room.membersPin === true}

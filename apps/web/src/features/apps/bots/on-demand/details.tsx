@@ -8,10 +8,10 @@ import {
   BotTokenKind,
   commandOfLine,
   newSecret,
+  SINCE_0_4_0,
 } from "@parley/client/browser";
 import { useId, useState } from "react";
-import { useIsSurelyUpgraded } from "../../../../releases/0.3.0.ts";
-import { useChat, useRooms } from "../../../../ui/chat-context.ts";
+import { useChat, useRooms, useSupport } from "../../../../ui/chat-context.ts";
 import { confirm } from "../../../../ui/confirm.tsx";
 import { Choice, Field, Form, type Submit, Switch } from "../../../../ui/form.tsx";
 import { isDirect, momentName, personName } from "../../../../ui/format.ts";
@@ -65,7 +65,7 @@ interface Props {
 export function BotDetails(props: Props) {
   const { bot, account, run } = props;
   const { client } = useChat();
-  const isUpgraded = useIsSurelyUpgraded();
+  const isUpgraded = useSupport(SINCE_0_4_0) === "supported";
   const rename: Submit = (value) =>
     run(
       () => client.call("updateBot", { botId: account.id, displayName: value("name") }),
@@ -256,7 +256,7 @@ function Deliveries({ bot, account: { id: botId }, run }: Props) {
       <Status text={waitingEvents > 0 ? t("bot.waiting", { count: waitingEvents }) : ""} />
       <Status text={missedEvents > 0 ? t("bot.missed", { count: missedEvents }) : ""} />
       <Status text={ignoredEvents > 0 ? t("bot.ignored", { count: ignoredEvents }) : ""} />
-      {useIsSurelyUpgraded() && (
+      {useSupport(SINCE_0_4_0) === "supported" && (
         <Switch
           label={t("bot.strict")}
           hint={t("bot.strictHint")}

@@ -1,8 +1,7 @@
 // A room's webhooks, for its admins, and all bots, for the instance's owner.
-import { newSecret, webhookPath } from "@parley/client/browser";
+import { newSecret, SINCE_0_4_0, webhookPath } from "@parley/client/browser";
 import { useState } from "react";
-import { useIsSurelyUpgraded } from "../../../../releases/0.3.0.ts";
-import { useChat } from "../../../../ui/chat-context.ts";
+import { useChat, useSupport } from "../../../../ui/chat-context.ts";
 import { Field, Form, type Submit } from "../../../../ui/form.tsx";
 import { personName } from "../../../../ui/format.ts";
 import { partOnDemand } from "../../../../ui/lazy.tsx";
@@ -56,7 +55,7 @@ export function BotsDialog({ onClose }: DialogProps) {
   const { bots, run, ...outcome } = useBots(0);
   const [openId, setOpenId] = useState<number>();
   const [isOfManifest, setIsOfManifest] = useState(false);
-  const isUpgraded = useIsSurelyUpgraded();
+  const isUpgraded = useSupport(SINCE_0_4_0) === "supported";
   const opened = bots.find(({ account }) => account?.id === openId);
   const create: Submit = (value) =>
     run(async () => {

@@ -5,11 +5,11 @@ import {
   BotTokenKind,
   curlLineFor,
   listBots,
+  SINCE_0_4_0,
 } from "@parley/client/browser";
 import type { PropsWithChildren } from "react";
 import { Avatar } from "../../../../core/people/avatar.tsx";
-import { useIsSurelyUpgraded } from "../../../../releases/0.3.0.ts";
-import { useChat } from "../../../../ui/chat-context.ts";
+import { useChat, useSupport } from "../../../../ui/chat-context.ts";
 import { confirm } from "../../../../ui/confirm.tsx";
 import { CopyButton } from "../../../../ui/copy-button.tsx";
 import { LinkField } from "../../../../ui/form.tsx";
@@ -90,7 +90,7 @@ export function Keep({ token, run }: { readonly token: BotToken; readonly run: R
 /** Only for the bot of somebody who has left. The owner can adopt anybody's. */
 export function Adopt({ bot, run }: { readonly bot: Bot; readonly run: Run }) {
   const { client, accountId } = useChat();
-  const isUpgraded = useIsSurelyUpgraded();
+  const isUpgraded = useSupport(SINCE_0_4_0) === "supported";
   const { maker } = bot;
   const isLeft = !maker || maker.deleted || maker.deactivated || maker.guest;
   if (!isUpgraded || bot.roomId !== 0 || maker?.id === accountId) return null;

@@ -1,6 +1,6 @@
 // One's own ways of signing in, and one's address.
 
-import type { Person } from "@parley/client/browser";
+import { type Person, SINCE_0_3_0 } from "@parley/client/browser";
 import { useState } from "react";
 import type { SettingProps } from "../../../../core/feature.ts";
 import {
@@ -10,8 +10,7 @@ import {
   useNewFactor,
 } from "../../../../core/sign-in/on-demand/second-step.tsx";
 import { goToProvider } from "../../../../core/sign-in/provider.ts";
-import { useIsUpgraded } from "../../../../releases/0.2.0.ts";
-import { useChat } from "../../../../ui/chat-context.ts";
+import { useChat, useSupport } from "../../../../ui/chat-context.ts";
 import { Field, Form, PasswordField, type Submit, Switch } from "../../../../ui/form.tsx";
 import { type Run, useLoaded } from "../../../../ui/hooks.ts";
 import type { Closable } from "../../../../ui/modal.tsx";
@@ -31,7 +30,7 @@ const REFRESH_MS = 5_000;
 
 export function Security(props: SettingProps) {
   const { client } = useChat();
-  const isUpgraded = useIsUpgraded();
+  const isUpgraded = useSupport(SINCE_0_3_0) !== "unsupported";
   const load = () =>
     Promise.all([
       client.call("getOwnPerson"),
