@@ -41,6 +41,7 @@ const ROWS: Record<string, Limit[]> = {
   "searches at once": ["searchesPerAccountMax"],
   "an export": ["exportTtlMs"],
   "for later": ["laterPerAccountMax", "laterMsMax", "reminderBytesMax"],
+  "repeating reminders": ["remindersPerRoomMax"],
   keywords: ["keywordsMax", "keywordBytesMax"],
   "blocked people": ["blockedPerAccountMax"],
   "invite links": ["invitesPerAccountMax"],

@@ -213,3 +213,6 @@ export function usernameKeyOf(typed: string): string {
   }
   return foldName(username);
 }
+
+/** The form of a time zone's name. Whether the zone exists is not for apply to say. */
+export const TIME_ZONE = /^[\w/+:-]{1,64}$/;

@@ -1,6 +1,6 @@
 // Lets reminders and scheduled messages come due. It keeps nothing: the state says what waits, and
 // apply skips whatever is no longer due. So any number of leaders may try the same one.
-import { dueLater, NEXT_DUE } from "@parley/chat/messages";
+import { dueLater, dueRepeatingReminders, NEXT_DUE } from "@parley/chat/messages";
 import type { JobFactory } from "./job-host.ts";
 
 /** A longer backlog goes on with the next step, so that it leaves people's writes some room. */
@@ -21,9 +21,12 @@ export const laterJob: JobFactory = (host) => {
           const nowMs = Math.floor(host.clock.wallMs());
           if ((nextDueMs() ?? Number.POSITIVE_INFINITY) > nowMs) return;
           const ids = await host.ask(dueLater, { nowMs });
-          const fire = (id: number) =>
-            host.propose("fireLater", { id }).then(() => turn.count("fired"));
-          await Promise.all(ids.map(fire));
+          const occurrences = await host.ask(dueRepeatingReminders, { nowMs });
+          const proposals = [
+            ...ids.map((id) => host.propose("fireLater", { id })),
+            ...occurrences.map((occurrence) => host.propose("fireRepeatingReminder", occurrence)),
+          ];
+          await Promise.all(proposals.map((proposal) => proposal.then(() => turn.count("fired"))));
         }
       },
     }),

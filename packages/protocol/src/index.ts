@@ -16,6 +16,7 @@ export type { Codec, Operation, OperationName, RequestOf, ResponseOf } from "./o
 export { cheaperLeaders } from "./placement.ts";
 export * from "./quiet-hours.ts";
 export * from "./renewed.ts";
+export * from "./repeat.ts";
 export * from "./role-name.ts";
 export * from "./room-copy.ts";
 export * from "./server-text.ts";

@@ -31,6 +31,17 @@ export function isTimeZone(name: string): boolean {
   return clockIn(name) !== undefined;
 }
 
+/** How far the zone's clocks are ahead of UTC. Throws a RangeError for an unknown zone. */
+export function utcOffsetMs(timeZone: string, atMs: number): number {
+  const shown = clockIn(timeZone)?.format(atMs) ?? "";
+  const minute = minuteOfDay(shown.slice(-5));
+  if (minute === undefined) throw new RangeError(`Unknown time zone: ${timeZone}`);
+  const utc = new Date(atMs);
+  // The local day is UTC's, the one before, or the one after.
+  const days = ((WEEKDAYS.indexOf(shown.slice(0, 3)) - utc.getUTCDay() + 9) % 7) - 1;
+  return (days * DAY_MINUTES + minute - utc.getUTCHours() * 60 - utc.getUTCMinutes()) * 60_000;
+}
+
 /** In a zone that this platform doesn't know it is never quiet, so that nothing is missed. */
 export function isQuietAt(hours: QuietHours | undefined, atMs: number): boolean {
   if (hours === undefined) return false;

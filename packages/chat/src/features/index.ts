@@ -58,6 +58,7 @@ import { MENTIONS_FEATURE } from "./messages/mentions.ts";
 import { MESSAGES_FEATURE } from "./messages/messages.ts";
 import { NOTICES_FEATURE } from "./messages/notices.ts";
 import { REACTIONS_FEATURE } from "./messages/reactions.ts";
+import { REPEATING_REMINDERS_FEATURE } from "./messages/repeating-reminders.ts";
 import { SAVED_FEATURE } from "./messages/saved.ts";
 import { LATER_FEATURE } from "./messages/scheduled.ts";
 import { SEARCH_FEATURE } from "./messages/search.ts";
@@ -166,6 +167,7 @@ const LISTED: readonly Feature[] = [
   VIEWS_FEATURE,
   APP_USES_FEATURE,
   INSTALLS_FEATURE,
+  REPEATING_REMINDERS_FEATURE,
 ];
 
 export const SWEEPER: Sweeper = sweeperOf(LISTED);

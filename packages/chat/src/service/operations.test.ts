@@ -200,6 +200,16 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("bob", "listLater", {});
   await say("bob", "sendScheduled", { id: scheduled.id });
   await say("bob", "removeLater", { id: reminder.id });
+  const repeat = {
+    frequency: 4 as const,
+    minute: 0,
+    timeZone: "UTC",
+    daysOfWeek: [],
+    dayOfMonth: 15,
+  };
+  const monthly = await say("bob", "addRepeatingReminder", { roomId, text: "again", repeat });
+  await say("bob", "listRoomReminders", { roomId });
+  await say("bob", "stopRoomReminder", { id: monthly.id });
   await say("bob", "listRoomEvents", { roomId });
   const botId = (await say("ann", "createBot", { name: "bot" })).account?.id ?? 0;
   const made = await say("ann", "createBotToken", { botId, kind: 1, secret: inviteSecret });

@@ -70,7 +70,8 @@ type Written = Pick<SendCommand, "body" | "exact" | "mentionIds" | "mentionsRoom
 
 function writtenIn({ op }: Command): Written | undefined {
   if (op?.$case === "send" || op?.$case === "editScheduled") return op.value;
-  return op?.$case === "scheduleMessage" ? op.value.send : undefined;
+  const isForLater = op?.$case === "scheduleMessage" || op?.$case === "addRepeatingReminder";
+  return isForLater ? op.value.send : undefined;
 }
 
 /** The message, sent now or later, whose mentions are yet to be found. */

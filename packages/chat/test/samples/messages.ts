@@ -1,4 +1,4 @@
-import { messageOf, SendCommand } from "@parley/protocol";
+import { messageOf, Repeat, SendCommand } from "@parley/protocol";
 import fc from "fast-check";
 import { type Situations, withLimitsReached } from "../support/refusals.ts";
 import { png } from "../support/team.ts";
@@ -31,6 +31,8 @@ import {
   ROOM_WRITERS,
 } from "./permissions.ts";
 import type { Samples } from "./sample.ts";
+
+const DAILY = messageOf(Repeat, { frequency: 1, minute: 540, timeZone: "Europe/Berlin" });
 
 export const samples = {
   saveDraft: {
@@ -233,6 +235,46 @@ export const samples = {
   },
   listLater: { calls: [{ byRole: EVERYBODY }] },
   fireLater: { command: { id: laterId }, weight: 3 },
+  addRepeatingReminder: {
+    calls: [
+      {
+        when: "remind themselves",
+        byRole: EVERYBODY,
+        request: () => ({ repeat: DAILY, text: "hi" }),
+      },
+      {
+        when: "remind a room",
+        inRoom: ROOM_WRITERS,
+        request: ({ roomId }) => ({ repeat: DAILY, text: "hi", roomId }),
+      },
+    ],
+    command: {
+      repeat: fc.constantFrom(DAILY, DAILY, DAILY, { ...DAILY, dayOfMonth: 32 }, undefined),
+      dueAtMs,
+      text: text("Call"),
+      send: fc.option(
+        fc
+          .record({ roomId, body: text("again"), clientMessageId: clientId })
+          .map((fields) => messageOf(SendCommand, fields)),
+        { nil: undefined },
+      ),
+    },
+    sharedWith: "room",
+  },
+  listRoomReminders: { calls: [{ inRoom: ROOM_READERS, request: ({ roomId }) => ({ roomId }) }] },
+  stopRoomReminder: {
+    calls: [
+      {
+        when: "stop what is not a room's repeating reminder",
+        byRole: everybodyGets("LATER_NOT_FOUND"),
+        request: ({ laterId: id }) => ({ id }),
+      },
+    ],
+    command: { id: someId, requestId },
+  },
+  fireRepeatingReminder: {
+    command: { id: someId, occurrenceMs: dueAtMs, nextOccurrenceMs: dueAtMs },
+  },
   search: {
     calls: [
       { byRole: EVERYBODY, request: () => ({ query: "whisper" }) },

@@ -19,6 +19,7 @@ export {
 export { additionOf, NOTICES, type NoticeRow } from "./notices.ts";
 export { quotedBy } from "./quoted.ts";
 export { REACTIONS } from "./reactions.ts";
+export { dueRepeatingReminders } from "./repeating-reminders.ts";
 export { dueLater, laterView, schedule } from "./scheduled.ts";
 export {
   changeLater,

@@ -3,7 +3,7 @@
 import { EventFields, envelope, LaterCounts } from "@parley/protocol";
 import { CachedMap } from "../../access-cache.ts";
 import { type Connection, query, scalar } from "../../sql/database.ts";
-import { blobOrNull, int, rowId, Table, text } from "../../sql/table.ts";
+import { blobOrNull, bool, int, rowId, Table, text } from "../../sql/table.ts";
 import type { AccessChange } from "../../state/changes.ts";
 import type { ApplyContext } from "../../state/context.ts";
 
@@ -27,6 +27,14 @@ export const LATER = new Table("later", {
     /** Of a bot's post; see `MESSAGES`. */
     card: blobOrNull,
     source: text,
+    /** An encoded Repeat. Such a row always waits; see repeating-reminders.ts. */
+    repeat: blobOrNull,
+    /** The regular time of its next occurrence. `dueAtMs` differs if that one was moved. */
+    occurrenceMs: int,
+    /** That occurrence tells nobody, and only leads to the next. */
+    skipsOccurrence: bool,
+    /** The repeating reminder of which this row is an occurrence. */
+    repeatingId: int,
   },
   addedFrom: "card",
   indexes: {
@@ -35,6 +43,7 @@ export const LATER = new Table("later", {
     later_messages: "(room_id) WHERE send IS NOT NULL",
     later_refused: "(due_revision) WHERE due_revision > 0 AND send IS NOT NULL",
     later_due: "(due_revision) WHERE due_revision > 0",
+    later_repeating: "(room_id, account_id) WHERE repeat IS NOT NULL",
   },
 });
 export type LaterRow = Readonly<typeof LATER.blank>;

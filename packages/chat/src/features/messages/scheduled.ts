@@ -1,5 +1,5 @@
 // Reminders and scheduled messages. The leader's job proposes `fireLater` for what is due. That
-// command sends the message and deletes its row in one step, so a repeat finds nothing to do (P2).
+// command sends the message and deletes its row in one step, so a retry finds nothing to do (P2).
 import {
   BotTokenKind,
   encode,
@@ -7,6 +7,7 @@ import {
   LIMITS,
   type Message,
   ParleyError,
+  Repeat,
   SendCommand,
   SendResponse,
 } from "@parley/protocol";
@@ -59,19 +60,18 @@ import { liveRoot } from "./threads.ts";
 
 /** A time that passed while its request was on the way is not a mistake. */
 const PAST_MS_MAX = 60_000;
-const DUE_AT_ONCE_MAX = 100;
+export const DUE_AT_ONCE_MAX = 100;
 /** It sorts before the SDK's ids, which keeps the author's sends cheap; see `MessageStore`. */
-const ID_PREFIX = "#later-";
-const REMINDER: Line = {
+export const ID_PREFIX = "#later-";
+export const REMINDER: Line = {
   what: "The reminder",
   subject: "reminder",
   bytesMax: LIMITS.reminderBytesMax,
 };
 
-const DUE = scalar(
-  "SELECT id FROM later WHERE due_revision = 0 AND due_at_ms <= ? ORDER BY due_at_ms, id LIMIT ?",
-);
-const OVERDUE = LATER.where("due_revision = 0 AND due_at_ms <= ? ORDER BY due_at_ms, id");
+const IS_DUE = "due_revision = 0 AND due_at_ms <= ? AND repeat IS NULL ORDER BY due_at_ms, id";
+const DUE = scalar(`SELECT id FROM later WHERE ${IS_DUE} LIMIT ?`);
+const OVERDUE = LATER.where(IS_DUE);
 const REFUSED = LATER.where("due_revision > 0 AND send IS NOT NULL ORDER BY due_revision, id");
 const TO_ROOM = LATER.where(`room_id = ? AND send IS NOT NULL ORDER BY id LIMIT ${SWEPT_ROWS_MAX}`);
 const MESSAGE = messagesWhere("m.room_id = ? AND m.seq = ? AND m.deleted = 0");
@@ -126,13 +126,17 @@ export function schedule(
   dueAtMs: number,
   { card = null, source = "", ...message }: NewMessage,
 ): { id: number } {
-  const send = { ...message, clientMessageId: `${ID_PREFIX}${context.revision}` };
+  const send = withNewId(context, message);
   const membership = checkMaySend(context, account, send);
   if (send.threadRootSeq > 0) liveRoot(context, membership, send.threadRootSeq);
   const row = newRow(context, account, dueAtMs);
   holdFiles(context, account, send);
   changeLater(context, row, { roomId: send.roomId, send: encode(SendCommand, send), card, source });
   return { id: row.id };
+}
+
+export function withNewId({ revision }: ApplyContext, send: SendCommand): SendCommand {
+  return { ...send, clientMessageId: `${ID_PREFIX}${revision}` };
 }
 
 const rescheduleLater = write("rescheduleLater", {
@@ -142,7 +146,7 @@ const rescheduleLater = write("rescheduleLater", {
   apply(context, account, { id, dueAtMs }) {
     const row = ownRow(context, account, id);
     checkDue(context, dueAtMs);
-    changeLater(context, row, { dueAtMs, dueRevision: 0, failure: "" });
+    changeLater(context, row, { dueAtMs, dueRevision: 0, failure: "", skipsOccurrence: false });
   },
 });
 
@@ -211,7 +215,7 @@ const fireLater = internalCommand("fireLater", {
   apply(context, { id }) {
     // Since the leader looked, it may have been fired, removed or given another time.
     const row = context.db.get(LATER.byKey, id);
-    if (row === undefined || row.dueRevision > 0 || row.dueAtMs > context.dateMs) return;
+    if (row?.repeat !== null || row.dueRevision > 0 || row.dueAtMs > context.dateMs) return;
     const sent =
       row.send === null ? undefined : sendRow(context, row, SendCommand.decode(row.send));
     if (typeof sent !== "number") makeDue(context, row, sent?.reason ?? "");
@@ -237,7 +241,11 @@ function checkDue({ dateMs }: ApplyContext, dueAtMs: number): void {
 }
 
 /** Refuses, or gives a row that is yet to be stored. */
-function newRow(context: ApplyContext, { id: accountId }: AccountRow, dueAtMs: number): LaterRow {
+export function newRow(
+  context: ApplyContext,
+  { id: accountId }: AccountRow,
+  dueAtMs: number,
+): LaterRow {
   const { laterPerAccountMax: max } = LIMITS;
   checkDue(context, dueAtMs);
   const { waitingCount, dueCount } = laterCounts(context.db, accountId);
@@ -273,7 +281,7 @@ function expiredRefusals(rows: Rows, now: ChatTime): LaterRow[] {
   return rows.db.iterate(REFUSED).filter(isOver).take(SWEPT_ROWS_MAX).toArray();
 }
 
-function noItem(): ParleyError {
+export function noItem(): ParleyError {
   return new ParleyError("LATER_NOT_FOUND", "That was already sent or removed.");
 }
 
@@ -284,8 +292,13 @@ function hasWorkingToken({ state }: ApplyContext, botId: number): boolean {
   return state.signInsOf(botId).some(works);
 }
 
-/** Returns the new message's `seq`. A refusal has changed nothing. */
-function sendRow(context: ApplyContext, row: LaterRow, send: SendCommand): number | ParleyError {
+/** Returns the new message's `seq`. A refusal has changed nothing. Only a repeating row stays. */
+export function sendRow(
+  context: ApplyContext,
+  row: LaterRow,
+  stored: SendCommand,
+): number | ParleyError {
+  const send = row.repeat === null ? stored : withNewId(context, stored);
   const author = accountOf(context, row.accountId);
   if (author.deactivated) return accountDeactivated(author);
   const isNotice = send.clientMessageId.startsWith(NOTICE_PREFIX);
@@ -300,7 +313,7 @@ function sendRow(context: ApplyContext, row: LaterRow, send: SendCommand): numbe
     if (cause instanceof ParleyError) return cause;
     throw cause;
   }
-  changeLater(context, row);
+  if (row.repeat === null) changeLater(context, row);
   return SendResponse.decode(response).message?.seq ?? 0;
 }
 
@@ -325,13 +338,22 @@ export function laterView(rows: Rows, row: LaterRow): LaterItem {
     about: aboutOf(rows, row),
     threadRootSeq: send?.threadRootSeq ?? 0,
     fileNames: fileNamesOf(rows, row.accountId, send?.clientFileIds ?? []),
+    repeat: row.repeat === null ? undefined : Repeat.decode(row.repeat),
+    repeatingId: row.repeatingId || undefined,
   };
 }
 
 export const LATER_FEATURE: Feature = {
   operations: [
-    ...[addReminder, scheduleMessage, rescheduleLater, editScheduled, sendScheduled, removeLater],
-    ...[listLater, dueLater, fireLater],
+    addReminder,
+    scheduleMessage,
+    rescheduleLater,
+    editScheduled,
+    sendScheduled,
+    removeLater,
+    listLater,
+    dueLater,
+    fireLater,
   ],
   tables: [
     erasedWithAccount(LATER),

@@ -25,7 +25,7 @@ import { pending, since } from "../../state/catch-up.ts";
 import type { ApplyContext, Rows } from "../../state/context.ts";
 import type { MemberRow } from "../../state/tables.ts";
 import { STATE_VERSION_0_3_0, STATE_VERSION_0_4_0 } from "../../state-version.ts";
-import { checkLine, type Line, validateShown } from "../../text.ts";
+import { checkLine, type Line, TIME_ZONE, validateShown } from "../../text.ts";
 import { roomPreferenceEvent } from "../identity/index.ts";
 import { texts } from "./texts.ts";
 
@@ -40,7 +40,6 @@ const NOTIFICATION_SETTINGS = new Table("notification_settings", {
 });
 
 const KEYWORD: Line = { what: "A keyword", bytesMax: LIMITS.keywordBytesMax };
-const TIME_ZONE = /^[\w/+:-]{1,64}$/;
 const NO_ZONE = "The time zone is unknown. Use a name such as Europe/Berlin.";
 
 const getNotifications = read("getNotifications", {

@@ -38,6 +38,7 @@ export const english = {
   "act.room.role": "{actor} changed the role of {account} in {room}",
   "act.room.mute": "{actor} muted {account} in {room}",
   "act.room.unmute": "{actor} unmuted {account} in {room}",
+  "act.room.stop_reminder": "{actor} stopped a repeating reminder in {room}",
   "act.room.delete": "{actor} deleted {room}",
   "act.message.delete": "{actor} deleted messages of {account} in {room}",
   "act.group.create": "{actor} created a group",
