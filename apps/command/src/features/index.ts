@@ -54,6 +54,7 @@ export const FEATURES: Readonly<Record<string, Catalog<Feature>>> = {
   "Manage a room": [
     ["member: list invite kick mute unmute set-role", () => import("./rooms/members.ts")],
     ["invites: create list revoke", () => import("./rooms/invites.ts")],
+    ["room: reminders stop-reminder", () => import("./messages/room-reminders.ts")],
     ["room: update delete", () => import("./rooms/room-settings.ts")],
     ["room: rules archive unarchive; member: add remove", () => import("./rooms/room-rules.ts")],
   ],

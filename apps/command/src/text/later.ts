@@ -5,6 +5,7 @@ import { type LaterItem, ParleyError } from "@parley/protocol";
 import { typedFormOf } from "@parley/protocol/text";
 import { clockTime, dayName, printable, shortTime } from "./format.ts";
 import { messageLine } from "./messages.ts";
+import { describeRepeat } from "./repeat.ts";
 
 export const WHEN_HELP = 'such as 20m, 14:30, "tomorrow 9am", monday or "2027-03-01 14:30"';
 
@@ -88,8 +89,11 @@ export function laterLine(item: LaterItem, room: string | undefined): string {
   return `${id}  ${shortTime(dueAtMs)}  ${stateOf(item)}: ${words.filter(Boolean).join(" ")}`;
 }
 
-function stateOf({ isMessage, dueRevision, failure }: LaterItem): string {
+function stateOf({ isMessage, dueRevision, failure, repeat, repeatingId }: LaterItem): string {
+  if (repeat) return describeRepeat(repeat) + (failure && pc.red(", not sent last time"));
   if (dueRevision === 0) return isMessage ? "to send" : "reminder";
   if (!isMessage) return pc.yellow("reminder, due");
+  if (repeatingId && failure === "MUTED")
+    return pc.red("not sent, because the room is archived, or you may not write in it");
   return pc.red(`not sent, because ${FAILURES[failure] ?? printable(failure)}`);
 }

@@ -88,6 +88,18 @@ test("the command schedules, reminds, lists and changes", async () => {
   const listed = await run("later");
   for (const text of ["call Bob", "3pm slot is free", "rest"])
     expect(listed).toContain(`reminder: ${text}\n`);
+
+  const flags = ["--every", "weekday", "--to", "lobby", "--time-zone", "Asia/Tokyo"];
+  const daily = await json("remind", "9:30", "Stand-up", ...flags);
+  expect(new Date(daily.due_at_ms).toISOString()).toContain("T00:30");
+  await client.call("rescheduleLater", { id: daily.id, dueAtMs: Date.now() });
+  const lastBody = async () => (await client.call("history", { roomId })).messages.at(-1)?.body;
+  await expect.poll(lastBody, { timeout: 20_000 }).toBe("⏰ Stand-up");
+  expect(await run("room", "reminders", "lobby")).toContain(
+    "every weekday at 09:30 in Asia/Tokyo: [lobby] ⏰ Stand-up (set by ann)",
+  );
+  expect(await run("room", "stop-reminder", String(daily.id))).toBe("0 Stopped.\n");
+  expect(await run("remind", "1h", "tea", "--to", "lobby")).toMatch(/^2 .*need --every/);
 });
 
 test("the terminal chat shows what is due, once, and sends on time", async () => {

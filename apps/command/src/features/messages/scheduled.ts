@@ -1,14 +1,18 @@
 // Reminders and scheduled messages. `send --at` is in sending.ts.
+
+import { ownTimeZone } from "@parley/client";
 import { leadingWhen, reminderOf, type When, whenOf } from "@parley/client/when";
 import { UsageError } from "@parley/platform/usage-error";
-import { serverTime } from "../../connect/connection.ts";
+import { minuteOfDay, type Repeat } from "@parley/protocol";
+import { type Connected, serverTime } from "../../connect/connection.ts";
 import { signedIn } from "../../connect/kinds.ts";
 import { findRoom, ownRoom, readableRooms } from "../../connect/lookups.ts";
 import { fromOne, messageNumber } from "../../framework/arguments.ts";
 import { argument, type Commands, option, rest, under } from "../../framework/entry.ts";
 import { slash, splitFirst } from "../../terminal/slash.ts";
-import { staleRemark } from "../../text/format.ts";
+import { shortTime, staleRemark } from "../../text/format.ts";
 import { certainDueOf, dueOf, laterLine, WHEN_HELP, withDue } from "../../text/later.ts";
+import { describeRepeat, EVERY_HELP, parseEvery, type RepeatDays } from "../../text/repeat.ts";
 import { titlesOf } from "../../text/rooms.ts";
 
 const WHEN = argument("<when>", WHEN_HELP);
@@ -26,6 +30,35 @@ function reminderIn(first: string, words: readonly string[], nowMs: number): [Wh
   return [when, text];
 }
 
+interface RepeatingReminder {
+  readonly repeat: Repeat;
+  readonly text: string;
+}
+
+function repeatingFromFlag(
+  days: RepeatDays,
+  time: string,
+  words: readonly string[],
+): RepeatingReminder {
+  const minute = minuteOfDay(time);
+  if (minute === undefined || /^[ap]\.?m\.?$/i.test(words[0] ?? ""))
+    throw new UsageError("With --every, name a time of the 24-hour clock, such as 9:30 or 16:00.");
+  return { repeat: { ...days, minute, timeZone: ownTimeZone() }, text: words.join(" ") };
+}
+
+async function addRepeating(
+  { call, print }: Connected,
+  { repeat, text }: RepeatingReminder,
+  room: string | undefined,
+  timeZone: string = repeat.timeZone,
+): Promise<void> {
+  const roomId = room === undefined ? 0 : (await ownRoom({ call }, room)).id;
+  const inZone = { ...repeat, timeZone };
+  const reply = await call("addRepeatingReminder", { repeat: inZone, text, roomId });
+  const first = shortTime(reply.dueAtMs, 0);
+  print(reply, `Reminder ${reply.id} comes ${describeRepeat(inZone)}, first on ${first}.`);
+}
+
 export const commands: Commands = {
   remind: signedIn({
     help: "set a reminder, about a message or with a text",
@@ -34,6 +67,9 @@ export const commands: Commands = {
       words: rest("[text...]", "what to remind you of"),
       room: option("--room <room>", "the room of the message"),
       seq: option("--message <n>", "remind you of this message", messageNumber),
+      every: option("--every <days>", `repeat it: ${EVERY_HELP}`, parseEvery),
+      zone: option("--time-zone <name>", "of a repeating reminder (default: this machine's)"),
+      to: option("--to <room>", "send a repeating reminder to this room"),
     },
     check({ words, room, seq }) {
       if ((room === undefined) !== (seq === undefined))
@@ -41,8 +77,16 @@ export const commands: Commands = {
       if (words.length === 0 && seq === undefined)
         throw new UsageError("Add a text, or name a message with --room and --message.");
     },
-    async run({ when, words, room, seq = 0 }, { client, call, print }) {
+    async run({ when, words, room, seq = 0, every, zone, to }, connected) {
+      const { client, call, print } = connected;
       const [time, text] = reminderIn(when, words, serverTime(client));
+      const repeating = every && repeatingFromFlag(every, when, words);
+      if (repeating && seq > 0) throw new UsageError("A reminder of a message can't repeat.");
+      if (repeating) return addRepeating(connected, repeating, to, zone);
+      if ((to ?? zone) !== undefined)
+        throw new UsageError(
+          "--to and --time-zone need --every. To tell a room once, use `parley send --at`.",
+        );
       const due = dueOf(time);
       const found =
         room && (findRoom(await readableRooms({ call }), room) ?? (await ownRoom({ call }, room)));

@@ -18,6 +18,7 @@ import { inRoom, signedIn } from "../../connect/kinds.ts";
 import { listRooms } from "../../connect/lookups.ts";
 import { argument, type Commands, option, under } from "../../framework/entry.ts";
 import { slash } from "../../terminal/slash.ts";
+import { parseDaysOfWeek } from "../../text/days.ts";
 import { printable, shortTime, staleRemark } from "../../text/format.ts";
 import { roomTitle } from "../../text/rooms.ts";
 
@@ -29,7 +30,6 @@ const LEVEL = argument("<level>").oneOf(NAMES);
 const ZONE = option("--time-zone <name>", "such as Europe/Berlin (default: this machine's)");
 /** A pause without an end lies beyond what a date can hold. */
 const LAST_DATE_MS = 8.64e15;
-const DAY_NAMES = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
 
 const SUBCOMMANDS: Commands = {
   level: signedIn({
@@ -135,12 +135,9 @@ function hoursIn(text: string): { startMinute: number; endMinute: number } | "of
 }
 
 function daysIn(text: string): number[] {
-  const words = text === "off" ? [] : (text.toLowerCase().match(/[^\s,]+/g) ?? [""]);
-  const days = words.map((word) => DAY_NAMES.findIndex((name) => name.startsWith(word)) + 1);
-  if (days.includes(0) || words.some((word) => word.length < 2)) {
-    throw new InvalidArgumentError("Expected days like sat,sun, or off.");
-  }
-  return [...new Set(days)].sort();
+  const days = text === "off" ? [] : parseDaysOfWeek(text);
+  if (days === undefined) throw new InvalidArgumentError("Expected days like sat,sun, or off.");
+  return days;
 }
 
 function pauseIn(text: string): number {
