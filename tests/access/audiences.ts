@@ -19,6 +19,8 @@ export interface Content {
   readonly roomId: number;
   /** It is still to appear in a message or in a room's details, and is shared when it does. */
   isPending: boolean;
+  /** It is in a room's repeating reminder, so each of its messages shares it again. */
+  repeats?: boolean;
   /** Of imported content: those who could read it where it comes from. */
   readonly people: ReadonlySet<Person>;
   /** Each stands for the people who are rightfully in it. A bot stands for nobody. */

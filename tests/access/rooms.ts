@@ -1,6 +1,7 @@
 // Watches rooms and messages change, whichever operation changes them. Each change widens audiences
 // only as far as the person who caused it was entitled to share.
 import { Command, RoomRemovalReason, RoomRole } from "@parley/protocol";
+import { LATER, type LaterRow } from "../../packages/chat/src/features/messages/index.ts";
 import { isHeld } from "../../packages/chat/src/features/shared/retention-store.ts";
 import { isDirect, isPublic } from "../../packages/chat/src/state/access.ts";
 import {
@@ -18,6 +19,7 @@ const LEFT = RoomRemovalReason.ROOM_REMOVAL_REASON_LEFT;
 const ALL_ROOMS = ROOMS.where("id > 0 ORDER BY id");
 const IN_ROOM = MEMBERS.where("room_id = ? AND role > 0");
 const BANNED = MEMBERS.where("room_id = ? AND banned");
+const ROOM_REMINDERS = LATER.where("repeat IS NOT NULL AND room_id > 0");
 const CHANGED = MESSAGES.where("id > ?1 OR changed_revision > ?1 ORDER BY id");
 
 /** Who has caused a change. */
@@ -40,6 +42,10 @@ interface Room {
   readonly contents: Set<Content>;
 }
 
+function isMeantFor(content: Content, roomId: number, authorId: number): boolean {
+  return content.roomId === 0 ? content.authorId === authorId : content.roomId === roomId;
+}
+
 export class Rooms {
   readonly #company: Company;
   readonly #rooms = new Map<number, Room>();
@@ -59,6 +65,7 @@ export class Rooms {
   observe(cause: Cause): void {
     const { rows, world } = this.#company;
     for (const row of rows.db.all(ALL_ROOMS)) this.#observeRoom(row, cause);
+    for (const row of rows.db.all(ROOM_REMINDERS)) this.#observeReminder(row);
     for (const row of rows.db.all(CHANGED, this.#revision)) this.#observeMessage(row, cause);
     this.#company.workspace.observeAddresses(cause);
     this.#revision = world.log.appliedRevision;
@@ -137,6 +144,22 @@ export class Rooms {
       throw new Breach("P12: undoing or reassigning lifts a ban");
   }
 
+  /** Whoever keeps a reminder in a room shows it to those who manage that room. */
+  #observeReminder(row: LaterRow): void {
+    const { rows, audiences } = this.#company;
+    const room = this.#rooms.get(row.roomId) as Room;
+    if (!room.roles.has(row.accountId) || rows.account(row.accountId)?.deactivated)
+      throw new Breach("P13: a room's reminder outlives its author's membership");
+    for (const content of audiences.foundIn(textOf(row))) {
+      if (!isMeantFor(content, row.roomId, row.accountId)) continue;
+      content.repeats = true;
+      if (isPublic(room.row)) content.rank ??= "admins";
+      for (const [id, role] of room.roles)
+        if (role >= RoomRole.ROOM_ROLE_ADMIN && !rows.account(id)?.guest)
+          audiences.share(content, id);
+    }
+  }
+
   #knownTo({ accountId }: Cause, { contents }: Room): Content[] {
     return [...contents].filter(({ accountIds }) => accountIds.has(accountId));
   }
@@ -155,9 +178,8 @@ export class Rooms {
     for (const content of contents) {
       content.isMessage = true;
       content.messageAuthorId ??= row.authorId;
-      const isMeant =
-        content.roomId === 0 ? content.authorId === row.authorId : content.roomId === row.roomId;
-      if (content.isPending && isMeant) {
+      const isRepeated = content.repeats && !known && !cause.isImport;
+      if ((content.isPending || isRepeated) && isMeantFor(content, row.roomId, row.authorId)) {
         if (content.source === "schedulePost" && this.#company.apps.hasStopped(row.authorId)) {
           throw new Breach("P13: a leaver's bot sends what it has scheduled");
         }

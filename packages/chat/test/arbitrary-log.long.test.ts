@@ -23,6 +23,7 @@ const IN_TABLES: Readonly<Record<string, string>> = {
   "saved messages": "SELECT 1 FROM saved",
   "scheduled messages sent": "SELECT 1 FROM messages WHERE client_message_id LIKE '#later-%'",
   "reminders due": "SELECT 1 FROM later WHERE due_revision > 0",
+  "occurrences of repeating reminders": "SELECT 1 FROM later WHERE repeating_id > 0",
   groups: "SELECT 1 FROM rooms WHERE group_key <> ''",
   "former names": "SELECT 1 FROM rooms WHERE former_names <> ''",
   "push subscriptions": "SELECT 1 FROM push_subscriptions",

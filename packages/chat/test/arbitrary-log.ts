@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { raiseStateVersionCommand, rulesOf, stampCommand, versionOf } from "../src/commands.ts";
 import type { Op } from "../src/operation.ts";
 import { STATE_VERSION } from "../src/state-version.ts";
-import { accountId, someId, text } from "./samples/fields.ts";
+import { accountId, DAILY, someId, text } from "./samples/fields.ts";
 import { arbitraryOp } from "./samples/index.ts";
 import { STORIES } from "./stories.ts";
 import { HOUR_MS, START_MS, TTL_MS, tokenHash, uuid } from "./world.ts";
@@ -129,7 +129,22 @@ export function prologue(): Uint8Array[] {
     value: { dueAtMs, text: "", roomId: 5, seq: 2, requestId: "" },
   });
   const waiting = [scheduled(2, 9, 0), scheduled(3, 5, 1), reminder];
-  const later = [...replies, ...secrets, invite, link, ...waiting, ...withBot(() => n++)];
+  const send = messageOf(SendCommand, { roomId: 5, body: "again", clientMessageId: "x" });
+  const repeating = [send, undefined].map((send) =>
+    made(2, n++, {
+      $case: "addRepeatingReminder",
+      value: { repeat: DAILY, dueAtMs: START_MS, text: "Call", send },
+    }),
+  );
+  const later = [
+    ...replies,
+    ...secrets,
+    invite,
+    link,
+    ...waiting,
+    ...withBot(() => n++),
+    ...repeating,
+  ];
   return [...accounts, ...rooms, ...joins, ...talk, stampCommand(raise, START_MS), ...later];
 }
 

@@ -8,6 +8,7 @@ import { BOT_STEPS } from "./bots.ts";
 import { IMPORT_STEPS } from "./imports.ts";
 import { OUTSIDE_STEPS } from "./outside.ts";
 import { OWN_STEPS } from "./own.ts";
+import { REMINDER_STEPS } from "./reminders.ts";
 import { ROOM_STEPS } from "./rooms.ts";
 import { ROTATION_STEPS } from "./rotation.ts";
 import type { Step } from "./turn.ts";
@@ -18,6 +19,7 @@ const WRITTEN_STEPS = {
   ...OWN_STEPS,
   ...OUTSIDE_STEPS,
   ...ROOM_STEPS,
+  ...REMINDER_STEPS,
   ...BOT_STEPS,
   ...APP_STEPS,
   ...IMPORT_STEPS,
@@ -63,6 +65,7 @@ export const WEIGHTS: Partial<Record<StepName, number>> = {
   "bring one's bot into a room": 1,
   send: 8,
   scheduleMessage: 8,
+  addRepeatingReminder: 4,
   adoptBot: 4,
   authorizeApp: 4,
   "an admin leaves, or comes back": 4,
@@ -92,7 +95,11 @@ export const COMMON_STEPS = namesIn(SAMPLED_STEPS, WRITTEN_STEPS);
  */
 export const THEMES = {
   accounts: namesIn(ACCOUNT_STEPS, OWN_STEPS, OUTSIDE_STEPS, ROOM_STEPS, BOT_STEPS),
-  content: [...namesIn(SAMPLED_STEPS, ROOM_STEPS), "set up an app in a room", "setPush"],
+  content: [
+    ...namesIn(SAMPLED_STEPS, ROOM_STEPS, REMINDER_STEPS),
+    "set up an app in a room",
+    "setPush",
+  ],
   bots: [...namesIn(BOT_STEPS, APP_STEPS), "setAccountActive", "inviteMember", "send"],
   apps: [
     ...namesIn(APP_STEPS),

@@ -1,5 +1,6 @@
 // Random values for the fields of commands. Ids and names come from small pools, so most hit
 // something that the log's prologue has made. Some are absurd.
+import { messageOf, Repeat } from "@parley/protocol";
 import fc from "fast-check";
 import { HOUR_MS, START_MS, tokenHash } from "../world.ts";
 
@@ -49,8 +50,15 @@ export const zeros = (...sizes: number[]) =>
   fc.constantFrom(...sizes.map((size) => new Uint8Array(size)));
 export const clientFileId = text("f1", "f2", "f3", "f4");
 export const dueAtMs = fc.constantFrom(START_MS, START_MS + 500, START_MS + HOUR_MS, 0);
+export const DAILY = messageOf(Repeat, { frequency: 1, minute: 540, timeZone: "Europe/Berlin" });
+/** Mostly the repeating reminders of the prologue. */
+export const repeatingId = fc.oneof({ weight: 6, arbitrary: fc.constantFrom(40, 41) }, someId);
 /** Mostly what the prologue has left for later. */
-export const laterId = fc.oneof({ weight: 6, arbitrary: fc.integer({ min: 31, max: 33 }) }, someId);
+export const laterId = fc.oneof(
+  { weight: 6, arbitrary: fc.integer({ min: 31, max: 33 }) },
+  repeatingId,
+  someId,
+);
 
 /** Mostly what the prologue has made last: a bot, its token and a message with a link. */
 export const botId = fc.oneof({ weight: 6, arbitrary: fc.integer({ min: 34, max: 40 }) }, someId);

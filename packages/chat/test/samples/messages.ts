@@ -1,4 +1,4 @@
-import { messageOf, Repeat, SendCommand } from "@parley/protocol";
+import { messageOf, SendCommand } from "@parley/protocol";
 import fc from "fast-check";
 import { type Situations, withLimitsReached } from "../support/refusals.ts";
 import { png } from "../support/team.ts";
@@ -6,11 +6,13 @@ import {
   accountId,
   botId,
   clientId,
+  DAILY,
   dueAtMs,
   inviteSecret,
   laterId,
   maybeInvite,
   RARE,
+  repeatingId,
   requestId,
   roomId,
   seq,
@@ -31,8 +33,6 @@ import {
   ROOM_WRITERS,
 } from "./permissions.ts";
 import type { Samples } from "./sample.ts";
-
-const DAILY = messageOf(Repeat, { frequency: 1, minute: 540, timeZone: "Europe/Berlin" });
 
 export const samples = {
   saveDraft: {
@@ -270,10 +270,15 @@ export const samples = {
         request: ({ laterId: id }) => ({ id }),
       },
     ],
-    command: { id: someId, requestId },
+    command: { id: repeatingId, requestId },
   },
   fireRepeatingReminder: {
-    command: { id: someId, occurrenceMs: dueAtMs, nextOccurrenceMs: dueAtMs },
+    command: {
+      id: repeatingId,
+      occurrenceMs: dueAtMs,
+      nextOccurrenceMs: dueAtMs.map((ms) => ms + 500),
+    },
+    weight: 3,
   },
   search: {
     calls: [

@@ -43,7 +43,7 @@ export const LATER = new Table("later", {
     later_messages: "(room_id) WHERE send IS NOT NULL",
     later_refused: "(due_revision) WHERE due_revision > 0 AND send IS NOT NULL",
     later_due: "(due_revision) WHERE due_revision > 0",
-    later_repeating: "(room_id, account_id) WHERE repeat IS NOT NULL",
+    later_repeating: "(room_id, due_at_ms, id) WHERE repeat IS NOT NULL",
   },
 });
 export type LaterRow = Readonly<typeof LATER.blank>;
