@@ -34,6 +34,7 @@ import { CHORE_RECOVERY_MS, Chore } from "./chore.ts";
 import { Receivers } from "./receivers.ts";
 import { Relay } from "./relay.ts";
 import { Resealer } from "./resealer.ts";
+import { withStaleOccurrences } from "./stale-occurrences.ts";
 
 const LOOK_US = 50_000;
 /** How long after the last fault all tasks must be done. */
@@ -119,7 +120,7 @@ export class Jobs {
   on(name: string): JobFactory[] {
     return [
       (host) => this.#pushOn(name, host),
-      laterJob,
+      (host) => laterJob(withStaleOccurrences(host)),
       // At once, however the clocks were set.
       filesJob(Number.NEGATIVE_INFINITY),
       (host) => this.bucket.moverOn(host),

@@ -5,6 +5,7 @@ const DELIVERIES = "packages/jobs/src/deliveries.ts";
 const ROTA = "packages/jobs/src/rota.ts";
 const APP_LINK = "packages/chat/src/service/app-link.ts";
 const LATER = "packages/chat/src/features/messages/scheduled.ts";
+const REPEATING = "packages/chat/src/features/messages/repeating-reminders.ts";
 
 export const FAILOVERS = {
   ...onlyFaults({ "kill-leader": 2, "isolate-leader": 1, "pause-leader": 1 }, 8_000_000),
@@ -210,6 +211,34 @@ export const JOB_MUTANTS: readonly Mutant[] = [
     ],
     caughtBy: ["later: exactly once"],
     seedsMax: 2,
+    worlds: FAILOVERS,
+  },
+  {
+    name: "occurrence-not-checked",
+    what: "apply fires an occurrence of a repeating reminder that was already fired",
+    edits: [
+      {
+        file: REPEATING,
+        search: "row?.occurrenceMs !== occurrenceMs",
+        replacement: "row === undefined",
+      },
+    ],
+    caughtBy: ["repeats: each occurrence once"],
+    seedsMax: 10,
+    worlds: FAILOVERS,
+  },
+  {
+    name: "moved-occurrence-comes-again",
+    what: "an occurrence that was brought forward comes at its regular time too",
+    edits: [
+      {
+        file: REPEATING,
+        search: "occurrenceMs: nextOccurrenceMs,",
+        replacement: "dueAtMs: occurrenceMs,",
+      },
+    ],
+    caughtBy: ["repeats: each occurrence once"],
+    seedsMax: 5,
     worlds: FAILOVERS,
   },
   {

@@ -1,12 +1,14 @@
 // Somebody who sets reminders and schedules messages for the next few seconds, and often changes
 // their mind just as one comes due. The messages go to private rooms in which nobody else writes,
 // because the other checkers account only for what a client has sent.
-import { RoomVisibility } from "@parley/protocol";
+import { DAY_MINUTES, messageOf, Repeat, RepeatFrequency, RoomVisibility } from "@parley/protocol";
 import { EXACT_WORD } from "../checkers/messages/exact-bodies.ts";
+import { localMinuteAt, TIME_ZONE } from "../checkers/messages/repeating-reminders.ts";
 import type { Prng } from "../world/prng.ts";
 import type { Visitor } from "./visitor.ts";
 
 const ACCOUNT = { username: "planner", password: "the password of a planner" };
+const OCCURRENCES_MAX = 4;
 const AHEAD_MS_MAX = 3_000;
 /** The job looks once a second, so the moment of firing is within this time of being due. */
 const STEP_US = 1_000_000;
@@ -41,6 +43,7 @@ export class Planner {
         if (mayRegister()) await this.#signIn();
       } else if (this.#roomId === 0) await this.#openRoom();
       else if (random.chance(0.05)) await this.#deleteRoom();
+      else if (random.chance(0.15)) void this.#repeat();
       else void this.#plan();
     }
   }
@@ -85,6 +88,29 @@ export class Planner {
       () => visitor.ask("sendScheduled", { id }, token),
       () => visitor.ask("removeLater", { id }, token),
     ])();
+  }
+
+  /** No world lasts for days, so it brings one occurrence after the other forward. */
+  async #repeat(): Promise<void> {
+    const { visitor, random } = this.#parts;
+    const token = this.#token;
+    const repeat = messageOf(Repeat, {
+      frequency: RepeatFrequency.REPEAT_FREQUENCY_DAILY,
+      minute: (localMinuteAt(this.#inMs(0)) + 1) % DAY_MINUTES,
+      timeZone: TIME_ZONE,
+    });
+    const roomId = random.chance(0.7) ? this.#roomId : 0;
+    const text = `routine ${this.#plans++}`;
+    const made = await visitor.ask("addRepeatingReminder", { repeat, text, roomId }, token);
+    if (made === undefined) return;
+    const { id } = made;
+    for (let left = random.int(OCCURRENCES_MAX + 1); left > 0 && !visitor.isStopped; left -= 1) {
+      const aheadMs = random.int(STEP_US / 1_000);
+      await visitor.ask("rescheduleLater", { id, dueAtMs: this.#inMs(aheadMs) }, token);
+      await visitor.pause(aheadMs * 1_000 + random.int(2 * STEP_US));
+    }
+    const last = random.pick(["removeLater", "stopRoomReminder", "sendScheduled"] as const);
+    await visitor.ask(last, { id }, token);
   }
 
   #inMs(ms: number): number {

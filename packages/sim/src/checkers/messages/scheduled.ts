@@ -9,6 +9,7 @@ import { Event } from "@parley/protocol";
 import type { Coverage } from "../../coverage.ts";
 import type { Checker, FinalState, Report } from "../../observer.ts";
 import { type AppliedCommand, FirstApplied } from "../shared/first-applied.ts";
+import { RepeatingReminders } from "./repeating-reminders.ts";
 
 export const LATER_ONCE = "later: exactly once";
 export const LATER_NOT_EARLY = "later: not early";
@@ -32,6 +33,7 @@ export class Later implements Checker {
   readonly #coverage: Coverage;
   readonly #first = new FirstApplied();
   readonly #items = new Map<number, Item>();
+  readonly #repeating: RepeatingReminders;
   /** Commands already applied. A retry changes nothing. */
   readonly #done = new Set<string>();
   readonly #stoppedTokens = new Set<number>();
@@ -41,6 +43,7 @@ export class Later implements Checker {
   constructor(report: Report, coverage: Coverage) {
     this.#report = report;
     this.#coverage = coverage;
+    this.#repeating = new RepeatingReminders(report, coverage);
   }
 
   /** The id of an item that waits for `dateMs` or an earlier date. */
@@ -48,11 +51,12 @@ export class Later implements Checker {
     for (const [id, { state, dueAtMs }] of this.#items) {
       if (state === "waiting" && dueAtMs <= dateMs) return id;
     }
-    return undefined;
+    return this.#repeating.someWaiting(dateMs);
   }
 
   onApplied(_nodeId: number, batch: AppliedBatch, entries: readonly CommittedEntry[]): void {
     for (const entry of this.#first.of(batch, entries)) {
+      this.#repeating.onEntry(entry);
       if (entry.applied.outcome.kind === "ok") this.#follow(entry);
     }
   }
@@ -76,6 +80,7 @@ export class Later implements Checker {
     const key = `${accountId} ${requestId}`;
     if (requestId === "" || this.#done.has(key)) return;
     this.#done.add(key);
+    if (this.#repeating.takeRequest(entry)) return;
     if (op?.$case === "addReminder" || op?.$case === "scheduleMessage") {
       const message = op.$case === "scheduleMessage" ? op.value.send : undefined;
       this.#items.set(applied.index, { message, dueAtMs: op.value.dueAtMs, state: "waiting" });
@@ -165,6 +170,8 @@ export class Later implements Checker {
         ? `${id} ${message.roomId} ${message.body}`
         : [],
     );
+    for (const { id, roomId, body } of this.#repeating.sent)
+      if (!this.#deletedRooms.has(roomId)) due.push(`${id} ${roomId} ${body}`);
     for (const { nodeId, rooms } of nodes) {
       const stored = [...rooms.values()].flat().flatMap(({ clientMessageId, roomId, body }) => {
         const [, id] = ID_OF_MESSAGE.exec(clientMessageId) ?? [];
