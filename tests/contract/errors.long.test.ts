@@ -4,6 +4,7 @@
 
 import { OPERATIONS, type OperationName, ParleyError, type Reason } from "@parley/protocol";
 import { beforeAll, expect, test } from "vitest";
+import { DAILY } from "../../packages/chat/test/samples/fields.ts";
 import { CALLS, SITUATIONS } from "../../packages/chat/test/samples/index.ts";
 import {
   FILE,
@@ -49,12 +50,14 @@ const valuesFor = (place: Place, me: string): Record<string, readonly unknown[]>
   pinned: [true],
   query: ["hello", "from:@nobody", "in:#nowhere"],
   removedFileIds: [[], [UNKNOWN]],
+  repeat: [DAILY],
   role: [1],
   saved: [true],
   secret: [SECRET],
   seq: [2, UNKNOWN],
   seqs: [[2], [UNKNOWN]],
   sessionId: [UNKNOWN],
+  text: ["hello"],
   threadRootSeq: [2, UNKNOWN],
   tokenId: [place.botId + 1, UNKNOWN],
   username: ["paul", "nobody", "nina", "owner", "blocker"],

@@ -9,6 +9,7 @@ import { HOUR_MS, TTL_MS } from "../world.ts";
 import {
   accountId,
   choice,
+  DAILY,
   email,
   flag,
   inviteSecret,
@@ -468,10 +469,13 @@ export const situations: Situations = {
     await asAnn("deleteAccount", { password: "ann-password" });
     await root("send", send);
     await root("scheduleMessage", send);
+    const reminder = { repeat: DAILY, text: "hello" };
+    await root("addRepeatingReminder", { ...reminder, roomId: send.roomId });
     const other = await smallWorld();
     const direct = await other.asRoot("openDirect", { username: "ann" });
     await other.asRoot("setAccountActive", { username: "ann", active: false });
     await other.root("send", { ...send, roomId: direct.room?.id ?? 0 });
+    await other.root("addRepeatingReminder", { ...reminder, roomId: direct.room?.id ?? 0 });
     await other.root("scheduleMessage", { ...send, roomId: direct.room?.id ?? 0 });
   },
   async "somebody is blocked, or is invited to a full room"({ smallWorld }) {
