@@ -43,6 +43,7 @@ export function guessesIn({ rows, accounts }: Company): Guesses {
     inviteId: select("id FROM invites"),
     roomId: roomIds,
     roomIds: [roomIds],
+    seq: select("DISTINCT seq FROM messages WHERE poll IS NOT NULL"),
     sessionId: select("id FROM sessions"),
     threadRootSeq: select("DISTINCT thread_root_seq FROM messages WHERE thread_root_seq > 0"),
     username: accounts.map(({ username }) => username),

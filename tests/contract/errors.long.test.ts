@@ -49,6 +49,7 @@ const valuesFor = (place: Place, me: string): Record<string, readonly unknown[]>
   password: [`${me}-password`, "a wrong password"],
   pinned: [true],
   query: ["hello", "from:@nobody", "in:#nowhere"],
+  question: ["Tea?"],
   removedFileIds: [[], [UNKNOWN]],
   repeat: [DAILY],
   role: [1],
@@ -97,6 +98,7 @@ function requestsOf(name: OperationName, place: Place, me: string): object[] {
     ([field]) => field in blank && !(name === "saveUserGroup" && field === "add"),
   );
   const ordinary = Object.fromEntries(values.map(([field, [first]]) => [field, first]));
+  if (name === "createPoll") ordinary.options = ["yes", "no"];
   const odd = values.flatMap(([field, [, ...others]]) =>
     others.map((value) => ({ ...ordinary, [field]: value })),
   );

@@ -4,7 +4,7 @@ import type { Outline } from "@parley/command/framework";
 export const OUTLINE: Outline = {
   headings: {
     "Get started": "dev dev-control chat register login logout completion",
-    "Write and read": "send dm history search unread activity remind message scheduled emoji",
+    "Write and read": "send dm history search unread activity remind message scheduled poll emoji",
     "Manage rooms and your account": "room member invites notifications account",
     "Administer the team": "user group bot team scim audit import export",
     "Run servers": "server status add-server cluster certs backup backups backup-key restore",
@@ -20,6 +20,11 @@ export const OUTLINE: Outline = {
       "list and change your reminders and scheduled messages",
       "scheduled list",
       'scheduled move 41 "tomorrow 9:00"',
+    ],
+    poll: [
+      "create polls, vote, and see the results",
+      'poll create general "Lunch?" Pizza Sushi --closes 11:30',
+      "poll vote general 12 2",
     ],
     emoji: ["list and add your team's own emoji", "emoji add party.gif", "emoji remove party"],
     room: [

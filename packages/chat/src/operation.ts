@@ -82,6 +82,8 @@ type CommandRules<C, R> = {
   /** Answers the retry of an idempotent command, even if its sign-in has ended. */
   recognise?(context: ApplyContext, accountId: number, command: C): Uint8Array | undefined;
   readonly audit?: Audit<C, Act | undefined> | undefined;
+  /** It leaves the caller's "last seen" as it is, which would show others who gave it. */
+  readonly keepsLastSeen?: boolean;
   /** What to keep for retries, if not the whole response. */
   remember?(context: ApplyContext, response: Uint8Array): Uint8Array;
   /** The fields in which a retry's answer differs from the kept one. */

@@ -9,6 +9,7 @@ const UNREAD = `SELECT 1 FROM follows f JOIN messages m ON m.room_id = f.room_id
 /** What tables, and no outcome, say has happened. */
 const IN_TABLES: Readonly<Record<string, string>> = {
   reactions: "SELECT 1 FROM reactions",
+  votes: "SELECT 1 FROM votes",
   pins: "SELECT 1 FROM messages WHERE pinned_revision > 0",
   "invites used": "SELECT 1 FROM invites WHERE use_count > 0",
   "passwords set by link": "SELECT 1 FROM accounts WHERE password_hash = 'phc3'",

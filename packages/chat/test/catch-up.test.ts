@@ -83,6 +83,7 @@ class Subscriber {
   /** Whom the account has blocked. */
   blocked: readonly number[] = [];
   saved: readonly number[] = [];
+  readonly votes = new Map<number, readonly number[]>();
   modalCount = 0;
   team: unknown;
   later: unknown;
@@ -186,6 +187,9 @@ class Subscriber {
         return;
       case "saved":
         this.saved = it.value.messageIds;
+        return;
+      case "ownVote":
+        this.votes.set(it.value.messageId, it.value.options);
         return;
       case "draft": {
         const { roomId, threadRootSeq } = it.value;
@@ -316,6 +320,10 @@ test("P5: a cache caught up from any revision, in pages of any size, equals one 
         }
       }
       machine.commit();
+      // Nothing shows a vote once its poll is deleted.
+      for (const { id } of db.prepare("SELECT id FROM messages WHERE deleted").all()) {
+        for (const { votes } of [...always, ...resumed]) votes.delete(Number(id));
+      }
       const reader = new ChatReader(db);
       for (const [i, subscriber] of resumed.entries()) {
         const { accountId } = subscriber;

@@ -2,10 +2,12 @@
 // They use the accounts, rooms and messages of the prologue in arbitrary-log.ts.
 import {
   messageOf,
+  Poll,
   PushSubscription,
   SendCommand,
   UpdateRoomCommand,
   UploadCommand,
+  VoteRequest,
 } from "@parley/protocol";
 import type { CommandName, CommandOf, Op } from "../src/operation.ts";
 
@@ -24,6 +26,17 @@ function renames(accountId: number, roomId: number, name: string): Step {
   return by(accountId, "updateRoom", messageOf(UpdateRoomCommand, { roomId, name, nameKey: name }));
 }
 
+/** In the next message of room 6, which is often the story's poll. */
+function votes(accountId: number, ...options: number[]): Step {
+  return by(accountId, "vote", messageOf(VoteRequest, { roomId: 6, seq: 5, options }));
+}
+
+const POLL = messageOf(Poll, {
+  question: "Tea?",
+  options: ["yes", "no"].map((text) => ({ text, count: 0 })),
+  multiple: true,
+});
+
 export const SUBSCRIPTION = messageOf(PushSubscription, {
   endpoint: "https://push.example/1",
   p256dh: new Uint8Array(65),
@@ -38,6 +51,7 @@ export const STORIES: readonly ((id: string) => Step[])[] = [
     by(1, "upload", messageOf(UploadCommand, { ...FILE, clientFileId: id })),
     says(1, 5, id, { clientFileIds: [id] }),
   ],
+  (id) => [says(1, 6, id, { poll: POLL }), votes(3, 1), votes(4, 1, 2), votes(3, 2), votes(4)],
   (id) => [by(1, "block", { accountId: 2, blocked: true }), says(2, 9, id)],
   (id) => [
     by(1, "muteMember", { roomId: 5, accountId: 3, muted: true, durationMs: 60_000 }),

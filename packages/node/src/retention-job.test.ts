@@ -104,6 +104,9 @@ async function scene(seed: number) {
       { roomId, body: mark(`${what}post`), clientMessageId: `${roomId}` },
       `xoxb-${BOT_SECRET}`,
     );
+    const poll = { question: mark(`${what}question`), options: [mark(`${what}option`), "no"] };
+    const seq = (await by.call("createPoll", { roomId, ...poll })).message?.seq ?? 0;
+    await by.call("vote", { roomId, seq, options: [1] });
     // More than one command erases.
     const count = random.int(130);
     for (let n = 0; n < count; n += 1) await by.say(roomId, `filler ${roomId} ${n}`);
@@ -175,7 +178,7 @@ test.each([1, 2, 3])("P15: what has ended leaves every table, seed %i", async (s
     async () => {
       const roomId = await ann.room("regrets", 1, "bot");
       await fill(ann, roomId, "withdrawn");
-      return () => ann.call("delete", { roomId, seqs: [1, 2, 3] });
+      return () => ann.call("delete", { roomId, seqs: [1, 2, 3, 4] });
     },
     async () => {
       const roomId = await ann.room("typos", 1, "bot");
@@ -212,6 +215,7 @@ test.each([1, 2, 3])("P15: what has ended leaves every table, seed %i", async (s
   expect(left(false).filter((one) => !one.endsWith("in requests"))).toEqual([]);
   await wait(DAY_MS);
   expect(left(false)).toEqual([]);
+  expect(world.log.db.prepare("SELECT 1 FROM votes").all(), "the held vote").toHaveLength(1);
   const kept = words.filter((word) => word.startsWith("held") && !word.startsWith("helddraft"));
   expect(kept.filter((word) => !left(true).some((one) => one.startsWith(word)))).toEqual([]);
 });

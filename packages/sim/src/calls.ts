@@ -53,12 +53,35 @@ export class Calls {
   async write<N extends CallName>(
     name: N,
     fields: Partial<RequestOf<N>>,
+    requestId = this.#host.uuid7(),
   ): Promise<CallResult<N> | undefined> {
-    const requestId = this.#host.uuid7();
     const operation = this.#host.invoke({ kind: "write", name, requestId, fields });
     const response = await this.#call(operation, name, { ...fields, requestId });
     if (response !== undefined) this.#written(operation, response as unknown as Dated);
     return response;
+  }
+
+  /** Enters it in the history as a send, since the checkers account for every message. */
+  async createPoll(
+    roomId: number,
+    fields: Partial<RequestOf<"createPoll">>,
+  ): Promise<Message | undefined> {
+    const requestId = this.#host.uuid7();
+    const operation = this.#host.invoke({
+      kind: "send",
+      roomId,
+      clientMessageId: requestId,
+      body: "",
+      files: [],
+      ordered: false,
+      isPoll: true,
+    });
+    const { message } =
+      (await this.#call(operation, "createPoll", { ...fields, roomId, requestId })) ?? {};
+    if (message === undefined) return undefined;
+    this.#history.complete(operation, { kind: "sent", message, replicas: 0 });
+    this.#host.saw(message.id);
+    return message;
   }
 
   /** Any other read. Its revision must not go back, and a checker may judge its content. */

@@ -34,6 +34,7 @@ import { P2Once } from "./checkers/messages/p2-once.ts";
 import { P3Order } from "./checkers/messages/p3-order.ts";
 import { P4NoGoingBack } from "./checkers/messages/p4-no-going-back.ts";
 import { P5Subscriptions } from "./checkers/messages/p5-subscriptions.ts";
+import { Polls } from "./checkers/messages/polls.ts";
 import { ReadReceiptsChecker } from "./checkers/messages/read-receipts.ts";
 import { Search } from "./checkers/messages/search.ts";
 import { Spellings } from "./checkers/messages/spellings.ts";
@@ -161,6 +162,7 @@ export class Checkers {
       new Settings(report, coverage),
       new Drafts(report, coverage),
       new ExactBodies(report, coverage),
+      new Polls(report, coverage),
       new ActivityChecker(report, coverage),
       new Absence(report, coverage),
       new Spellings(report, coverage),

@@ -187,7 +187,7 @@ export class ClientHost {
     this.screen = undefined;
     for (const operation of [...history.open]) {
       if (operation.client !== this.name) continue;
-      if (operation.kind.kind === "send" && this.keepsOutbox) continue;
+      if (operation.kind.kind === "send" && !operation.kind.isPoll && this.keepsOutbox) continue;
       history.complete(operation, { kind: "unknown", reason: "the client was killed" });
     }
     if (this.keepsOutbox) {

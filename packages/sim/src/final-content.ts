@@ -9,6 +9,7 @@ import {
   type Attachment,
   MentionList,
   type Message,
+  Poll,
   type Reaction,
   type ThreadSummary,
 } from "@parley/protocol";
@@ -39,7 +40,7 @@ function messagesOf(db: DatabaseSync): Map<number, Message[]> {
   const rows = db
     .prepare(
       `SELECT id, room_id, seq, author_id, client_message_id, body, sent_at_ms, reply_to_seq, deleted,
-       version, edited_at_ms, pinned_revision, thread_root_seq, mentions, exact
+       version, edited_at_ms, pinned_revision, thread_root_seq, mentions, exact, poll
        FROM messages ORDER BY room_id, seq`,
     )
     .all();
@@ -56,6 +57,7 @@ function messagesOf(db: DatabaseSync): Map<number, Message[]> {
       clientMessageId: String(row.client_message_id),
       body: String(row.body),
       exact: row.exact === 1 || undefined,
+      poll: row.poll === null ? undefined : Poll.decode(row.poll as Uint8Array),
       sentAtMs: Number(row.sent_at_ms),
       replyToSeq: Number(row.reply_to_seq),
       deleted: Number(row.deleted) !== 0,

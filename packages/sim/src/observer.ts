@@ -69,6 +69,8 @@ export type OperationKind =
        * Whether the sender promises order: its sends of the room stand as they were invoked (P3).
        */
       readonly ordered: boolean;
+      /** A poll is a call with a deadline, and never enters the outbox. */
+      readonly isPoll?: boolean;
     }
   | { readonly kind: "history"; readonly roomId: number; readonly linearizable: boolean }
   | { readonly kind: "unread"; readonly linearizable: boolean }

@@ -77,7 +77,11 @@ function requestFor(turn: Turn, call: NamedCall, accountId: number, isBold: bool
   const place = placeFor(turn, accountId);
   const marker = company.audiences.newMarker();
   const sample = call.request(place, "") as Fields;
-  const choices = { ...guessesIn(company), ...choicesFor(company, place, accountId, marker) };
+  const choices: Record<string, readonly unknown[]> = {
+    ...guessesIn(company),
+    ...choicesFor(company, place, accountId, marker),
+  };
+  if (call.name === "createPoll") choices.options = [[marker, "no"]];
   const request = { ...sample };
   for (const [field, blank] of Object.entries(
     OPERATIONS[call.name].request.decode(new Uint8Array()),
@@ -120,6 +124,7 @@ function choicesFor(
     threadRootSeq: [0, 1, lastSeq],
     body: ["room", "room", ...names].map((name) => `@${name} ${marker}`),
     text: [marker],
+    question: [marker],
     exact: [true, false],
     attached: [{ files: [{ clientFileId: marker, name: marker, size: 1, atMs: 1 }] }],
     clientMessageId: [marker],

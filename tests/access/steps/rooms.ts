@@ -71,6 +71,15 @@ export const ROOM_STEPS = {
     await company.call("upload", fileWith(marker), token);
     await company.call("send", { roomId, clientMessageId: marker, clientFileIds: [marker] }, token);
   },
+  async "hold a poll"(turn, company) {
+    const { roomId, token } = turn.inRoom();
+    const marker = company.audiences.newMarker();
+    const poll = { question: marker, options: [marker, "no"], anonymous: turn.oneIn(2) };
+    const seq = (await company.call("createPoll", { roomId, ...poll }, token))?.message?.seq ?? 1;
+    for (const voter of [token, turn.session().token])
+      await company.call("vote", { roomId, seq, options: [1] }, voter);
+    if (turn.oneIn(2)) await company.call("closePoll", { roomId, seq }, token);
+  },
   createRoom(turn, company) {
     const marker = company.audiences.newMarker();
     const request = { name: marker, topic: marker, visibility: turn.of([1, 2, 2] as const) };

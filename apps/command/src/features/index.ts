@@ -36,6 +36,7 @@ export const FEATURES: Readonly<Record<string, Catalog<Feature>>> = {
     ["message: forward", () => import("./messages/forwarding.ts")],
     ["message: edit delete", () => import("./messages/editing.ts")],
     ["message: react", () => import("./messages/reactions.ts")],
+    ["poll: create vote show close", () => import("./messages/polls.ts")],
     ["emoji: list add remove", () => import("./messages/emoji.ts")],
     ["message: click", () => import("./apps/buttons.ts")],
   ],

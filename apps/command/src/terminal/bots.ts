@@ -1,5 +1,5 @@
 // The terminal chat's side of bots: their slash commands, and what they say to the user alone.
-import { SINCE_0_3_0, typedCommand } from "@parley/client";
+import { hiddenCommands, SINCE_0_3_0, typedCommand } from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import type { BotCommand, Ephemeral } from "@parley/protocol";
 import { linkLine } from "../connect/links.ts";
@@ -14,6 +14,11 @@ export async function botCommands({ client, open }: Parts): Promise<readonly Bot
   const canAsk = client.state.phase === "online" && client.stateVersion >= SINCE_0_3_0;
   if (!canAsk || open.id === 0) return [];
   return (await client.call("listCommands", { roomId: open.id })).commands;
+}
+
+/** Whether the terminal's own command comes before a bot's of the same name. */
+export function hidesBotCommand(name: string): boolean {
+  return hiddenCommands([{ name, about: "" }]).length > 0;
 }
 
 /** Resolves with false if no bot in the open room has the command. */

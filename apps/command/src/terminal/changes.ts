@@ -2,6 +2,10 @@
 import type { Message, Reaction } from "@parley/protocol";
 import { printable } from "../text/format.ts";
 import { bodyText, reactionsText } from "../text/messages.ts";
+import { countsText } from "../text/polls.ts";
+
+/** Beyond so many voters, a line for each vote would drown the conversation. */
+const VOTERS_ANNOUNCED_MAX = 10;
 
 export interface Names {
   readonly ownId: number;
@@ -22,10 +26,12 @@ export function changeLines(
     return [`${whose} #${seq} was deleted`];
   }
   if (before === undefined) {
+    // Each vote would print the whole poll.
+    if (after.poll) return [];
     const isEdited = after.version > 0 || after.reactions.length === 0;
     return [`#${seq} ${isEdited ? `is now: ${bodyText(after)}` : reactionsText(after.reactions)}`];
   }
-  const lines: string[] = [];
+  const lines = pollLines(before, after);
   if (after.version > before.version) {
     const words = { ...after, version: 0, reactions: [], pinned: false, thread: undefined };
     lines.push(`#${seq} was edited: ${bodyText(words)}`);
@@ -35,6 +41,18 @@ export function changeLines(
   }
   const emoji = new Set([...before.reactions, ...after.reactions].map((one) => one.emoji));
   return lines.concat([...emoji].flatMap((one) => reactionLine(one, before, after, names) ?? []));
+}
+
+/** A large poll gets a line at 20, 30 … 100, 200 … voters. */
+function pollLines({ poll: before }: Message, { seq, poll }: Message): string[] {
+  if (before === undefined || poll === undefined) return [];
+  const counts = countsText(poll);
+  if (poll.closed !== before.closed) return [`poll #${seq} was closed: ${counts}`];
+  const isNews =
+    poll.voterCount <= VOTERS_ANNOUNCED_MAX
+      ? counts !== countsText(before)
+      : poll.voterCount > before.voterCount && /^\d0+$/.test(`${poll.voterCount}`);
+  return isNews ? [`poll #${seq}: ${counts}`] : [];
 }
 
 function reactionLine(

@@ -20,7 +20,7 @@ import { explainOldServer } from "../connect/connection.ts";
 import { withEmoji } from "../text/emoji.ts";
 import { printable } from "../text/format.ts";
 import { Bell } from "./bell.ts";
-import { runBotCommand, showEphemeral } from "./bots.ts";
+import { hidesBotCommand, runBotCommand, showEphemeral } from "./bots.ts";
 import { Cursors } from "./cursors.ts";
 import { DueItems } from "./due.ts";
 import { greet } from "./greeting.ts";
@@ -275,8 +275,10 @@ export class Chat {
     this.#isHandling = true;
     try {
       if (input.kind === "text") this.#send(input.text);
-      else if (input.kind === "command") await this.#runCommand(input, input.rest, line);
-      else if (input.kind === "unknown" && !(await runBotCommand(this.#parts, line))) {
+      else if (input.kind === "command") {
+        if (hidesBotCommand(input.name) || !(await runBotCommand(this.#parts, line)))
+          await this.#runCommand(input, input.rest, line);
+      } else if (input.kind === "unknown" && !(await runBotCommand(this.#parts, line))) {
         const text = TEXT_COMMANDS.get(input.word.toLowerCase())?.(input.rest);
         const unknown = `There is no /${printable(input.word)}. Type /help for commands.`;
         if (text) this.#send(text);

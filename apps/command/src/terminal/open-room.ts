@@ -170,6 +170,7 @@ export class OpenRoom {
     const unsaid = {
       body: `(blocked; /show ${message.seq})`,
       card: undefined,
+      poll: undefined,
       previews: undefined,
     };
     const shown = isBlocked ? { ...message, ...unsaid } : message;

@@ -5,6 +5,7 @@ import type { Message, Reaction, SearchHit } from "@parley/protocol";
 import { cardText } from "./cards.ts";
 import { clockTime, printable, shortTime, size } from "./format.ts";
 import { markdownText } from "./markdown.ts";
+import { pollText } from "./polls.ts";
 
 /** For the continuation lines of a message. */
 export const BODY_INDENT = 8;
@@ -20,8 +21,10 @@ export function contentText({
   body,
   exact,
   card,
-}: Pick<Message, "body" | "exact" | "card">): string {
-  const text = card === undefined ? markdownText({ body: printable(body), exact }) : cardText(card);
+  poll,
+}: Pick<Message, "body" | "exact" | "card" | "poll">): string {
+  const laidOut = poll ? pollText(poll) : card && cardText(card);
+  const text = laidOut ?? markdownText({ body: printable(body), exact });
   return text.replaceAll("\n", `\n${" ".repeat(BODY_INDENT)}`);
 }
 

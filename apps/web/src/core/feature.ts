@@ -1,8 +1,15 @@
 // What a feature can add to the page. Each list below is one place where the core shows or asks
 // whatever the features have put there. DESIGN.md walks through an example.
 
-import type { Attachment, COMMAND_SYNTAX, Message, OutboxFile, Room } from "@parley/client/browser";
-import type { FC } from "react";
+import type {
+  Attachment,
+  COMMAND_SYNTAX,
+  Message,
+  OutboxFile,
+  Poll,
+  Room,
+} from "@parley/client/browser";
+import type { FC, ReactNode } from "react";
 import type { Chat } from "../chat/chat.ts";
 import type { ProblemTexts } from "../text/problem-text.ts";
 import type { Run } from "../ui/hooks.ts";
@@ -71,6 +78,8 @@ export interface Entries {
 
   // One message.
   attachments: Part<{ files: readonly (Attachment | OutboxFile)[] }>;
+  /** In place of the text of a message that has one. */
+  poll: Part<PollProps>;
   /** Each draws a `MessageMark` after the text, or nothing. */
   messageMarks: Part<{ message: Message }>;
   messageFooters: Part<{ message: Message }>;
@@ -162,6 +171,13 @@ export interface MessageTool extends Ranked {
   /** One of `MESSAGE_KEYS`. */
   readonly shortcut?: string;
   readonly run: (message: Message) => void;
+}
+
+export interface PollProps {
+  readonly message: Message;
+  readonly poll: Poll;
+  /** The message's text, for as long as the part loads. */
+  readonly fallback: ReactNode;
 }
 
 export interface MessageMenuProps {

@@ -21,6 +21,7 @@ export { forward } from "./messages/forward/feature.ts";
 export { leftovers } from "./messages/leftovers/feature.ts";
 export { linkPreviews } from "./messages/link-previews/feature.ts";
 export { mentions } from "./messages/mentions/feature.ts";
+export { polls } from "./messages/polls/feature.ts";
 export { receipts } from "./messages/receipts/feature.tsx";
 export { saved } from "./messages/saved/feature.tsx";
 export { schedule } from "./messages/scheduled/feature.ts";

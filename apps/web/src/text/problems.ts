@@ -126,6 +126,7 @@ export const PROBLEMS: Readonly<
   BAD_REDIRECT: "badRedirect",
   BAD_TRIGGER: "actionGone",
   VERSION_CONFLICT: "edited",
+  POLL_CLOSED: "invalid",
   SESSION_NOT_FOUND: "sessionGone",
   USERNAME_TAKEN: {
     other: "usernameTaken",

@@ -57,6 +57,7 @@ import { MENTION_HELP_FEATURE } from "./messages/mention-help.ts";
 import { MENTIONS_FEATURE } from "./messages/mentions.ts";
 import { MESSAGES_FEATURE } from "./messages/messages.ts";
 import { NOTICES_FEATURE } from "./messages/notices.ts";
+import { POLLS_FEATURE } from "./messages/polls.ts";
 import { REACTIONS_FEATURE } from "./messages/reactions.ts";
 import { REPEATING_REMINDERS_FEATURE } from "./messages/repeating-reminders.ts";
 import { SAVED_FEATURE } from "./messages/saved.ts";
@@ -168,6 +169,7 @@ const LISTED: readonly Feature[] = [
   APP_USES_FEATURE,
   INSTALLS_FEATURE,
   REPEATING_REMINDERS_FEATURE,
+  POLLS_FEATURE,
 ];
 
 export const SWEEPER: Sweeper = sweeperOf(LISTED);

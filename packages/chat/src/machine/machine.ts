@@ -385,7 +385,8 @@ function runAsCaller(
     revision,
     rules.apply(context, account, op.value),
   );
-  if (!account.deleted && Math.abs(dateMs - account.lastSeenMs) >= LAST_SEEN_STEP_MS) {
+  const isOutdated = Math.abs(dateMs - account.lastSeenMs) >= LAST_SEEN_STEP_MS;
+  if (isOutdated && !account.deleted && !rules.keepsLastSeen) {
     context.saveAccount(account, { lastSeenMs: dateMs });
   }
   return response;

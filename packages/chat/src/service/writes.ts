@@ -44,6 +44,8 @@ function costOf({ op }: Command, accessCache: AccessCache): number {
       return 2_000 + 2 * costOfText(op.value);
     case "delete":
       return 1_000 * op.value.seqs.length;
+    case "importMessage":
+      return 40 + 20 * (op.value.message?.poll?.voters?.votes.length ?? 0);
     // These may go through all members.
     case "updateRoom":
     case "deleteRoom":

@@ -50,7 +50,7 @@ export class ApplyContext implements ChatTime {
   readonly changes: AccessChange[] = [];
   readonly deliveries: Delivery[] = [];
   /** Who gave the command, and from where. */
-  caller: Actor & Pick<Command, "remote"> = NOBODY;
+  caller: Actor & Partial<Pick<Command, "remote" | "requestId">> = NOBODY;
 
   constructor(state: ChatState, revision: number) {
     this.state = state;

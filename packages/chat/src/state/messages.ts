@@ -8,6 +8,7 @@ import {
   LinkPreviews,
   MentionList,
   type Message,
+  Poll,
   type Reaction,
   ReactionList,
   ThreadSummary,
@@ -179,6 +180,7 @@ export function messageView(row: MessageRow, author: string): Message {
     imported: isImported(row) || undefined,
     mentionedAs: mentions.names,
     exact: row.exact || undefined,
+    poll: row.poll === null ? undefined : Poll.decode(row.poll),
   };
 }
 

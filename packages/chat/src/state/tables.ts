@@ -247,6 +247,8 @@ export const MESSAGES = new Table("messages", {
     previews: blobOrNull,
     /** The body is in the exact form. */
     exact: bool,
+    /** An encoded Poll. The body has its words. */
+    poll: blobOrNull,
   },
   addedFrom: "version",
   unique: {

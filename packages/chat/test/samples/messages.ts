@@ -2,6 +2,7 @@ import { messageOf, SendCommand } from "@parley/protocol";
 import fc from "fast-check";
 import { type Situations, withLimitsReached } from "../support/refusals.ts";
 import { png } from "../support/team.ts";
+import { uuid } from "../world.ts";
 import {
   accountId,
   botId,
@@ -33,6 +34,8 @@ import {
   ROOM_WRITERS,
 } from "./permissions.ts";
 import type { Samples } from "./sample.ts";
+
+const POLL = { question: "Tea?", options: ["yes", "no"] };
 
 export const samples = {
   saveDraft: {
@@ -162,6 +165,37 @@ export const samples = {
     command: { roomId, seq, emoji: text("+1", "\u2764\ufe0f"), add: fc.boolean() },
     weight: 4,
     sharedWith: "room",
+  },
+  createPoll: {
+    calls: [{ inRoom: ROOM_WRITERS, request: ({ roomId }) => ({ roomId, ...POLL }) }],
+    scope: "write",
+    sharedWith: "room",
+  },
+  vote: {
+    calls: [{ inRoom: ROOM_WRITERS, request: ({ roomId }) => ({ roomId, seq: 4, options: [1] }) }],
+    command: {
+      roomId,
+      seq,
+      options: fc.array(fc.nat(3), { maxLength: 2 }),
+      baseRevision: fc.nat(60),
+      requestId,
+    },
+  },
+  closePoll: {
+    calls: [
+      {
+        when: "close a poll by the room owner",
+        inRoom: { ...ROOM_ADMINS, blocked: "PERMISSION_DENIED" },
+        request: ({ roomId }) => ({ roomId, seq: 4 }),
+      },
+    ],
+    scope: "write",
+    command: { roomId, seq, requestId },
+    weight: RARE,
+  },
+  getPoll: {
+    calls: [{ inRoom: ROOM_READERS, request: ({ roomId }) => ({ roomId, seq: 4, votersOf: 1 }) }],
+    scope: "read",
   },
   saveMessage: {
     calls: [{ inRoom: ROOM_MEMBERS, request: ({ roomId }) => ({ roomId, seq: 2, saved: true }) }],
@@ -328,6 +362,27 @@ export const samples = {
 } satisfies Partial<Samples>;
 
 export const situations: Situations = {
+  async "a poll is anonymous, gets a late vote, and ends"({ smallWorld }) {
+    const { world, roomId, asRoot, root } = await smallWorld();
+    const at = { roomId, seq: 2 };
+    const earlier = uuid(Math.floor(world.clock.wallMs()) - 1, 0);
+    await asRoot("createPoll", { roomId, ...POLL, anonymous: true });
+    await root("getPoll", { ...at, votersOf: 1 });
+    await asRoot("vote", at);
+    await root("vote", { ...at, requestId: earlier });
+    await asRoot("closePoll", at);
+    await root("vote", at);
+    await asRoot("setRoomRules", { roomId, archived: true });
+    await root("closePoll", at);
+  },
+  async "nobody could read a poll"({ smallWorld }) {
+    const { asRoot, root } = await smallWorld();
+    const roomId = (await asRoot("openDirect", { username: "ann" })).room?.id ?? 0;
+    await asRoot("setAccountActive", { username: "ann", active: false });
+    await root("createPoll", { roomId, ...POLL });
+    await asRoot("removeAccount", { username: "ann" });
+    await root("createPoll", { roomId, ...POLL });
+  },
   async "a scheduled message's thread is deleted"({ smallWorld }) {
     const { world, roomId, asRoot, root } = await smallWorld();
     const dueAtMs = Math.floor(world.clock.wallMs()) + 60_000;

@@ -11,7 +11,7 @@ export type MemberOutcome = Outcome | { readonly public: Outcome; readonly priva
 
 /**
  * For a call about a room. Its message 2 is by the owner or the blocker, and 3 is a reply to that.
- * Paul is a member, and nina is not.
+ * The same person has made the poll 4. Paul is a member, and nina is not.
  */
 export interface InRoom {
   readonly stranger: Outcome;

@@ -158,6 +158,8 @@ export class PermissionFixture {
     };
     const reply = (who: Person, roomId: number) =>
       as(who, "send", { roomId, threadRootSeq: 2, body: "yes", clientMessageId: `${roomId} yes` });
+    const ask = (who: Person, roomId: number) =>
+      as(who, "createPoll", { roomId, question: "Tea?", options: ["yes", "no"] });
     const dueAtMs = Math.floor(world.clock.wallMs()) + 3_600_000;
     const botId = await addBot(world, tokens);
     await as("root", "setAccountRole", {
@@ -194,6 +196,7 @@ export class PermissionFixture {
       await as("owner", "removeMember", { roomId, username: "banned", ban: true });
       const fileId = await say("owner", roomId, words[1] ?? "");
       await reply("owner", roomId);
+      await ask("owner", roomId);
       const invite = { roomId, secret: `${name}-`.padEnd(22, "x") };
       const inviteId = (await as("owner", "createInvite", invite)).invite?.id ?? 0;
       const { id: laterId } = await as("paul", "scheduleMessage", { roomId, body: "hi", dueAtMs });
@@ -205,6 +208,7 @@ export class PermissionFixture {
       await say(one, roomId, text);
       const fileId = await say(other, roomId, text);
       await reply(other, roomId);
+      await ask(other, roomId);
       return {
         roomId,
         visibility: ROOM_VISIBILITY_DIRECT,

@@ -39,6 +39,7 @@ export {
   DraftSync,
 } from "./messages/drafts.ts";
 export { emojiNameOf } from "./messages/emoji.ts";
+export { OwnVotes } from "./messages/polls.ts";
 export { type QuoteSource, Quotes } from "./messages/quotes.ts";
 export { type Reader, RoomReaders } from "./messages/read-receipts.ts";
 export { SavedMessages } from "./messages/saved.ts";

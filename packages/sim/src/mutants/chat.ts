@@ -358,6 +358,34 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     seedsMax: 4,
   },
   {
+    name: "late-vote-wins",
+    what: "a vote that arrives late undoes a newer one",
+    edits: [
+      {
+        file: "packages/chat/src/features/messages/polls.ts",
+        search: "return stored.requestId > cast.requestId;",
+        replacement: "return false;",
+      },
+    ],
+    caughtBy: ["polls"],
+    seedsMax: 8,
+    worlds: { isSparse: false },
+  },
+  {
+    name: "changed-vote-counts-twice",
+    what: "a changed vote still counts for its earlier options",
+    edits: [
+      {
+        file: "packages/chat/src/features/messages/vote-store.ts",
+        search: " - ((before >> at) & 1)",
+        replacement: "",
+      },
+    ],
+    caughtBy: ["polls"],
+    seedsMax: 8,
+    worlds: { isSparse: false },
+  },
+  {
     name: "anybody-pins",
     what: "ordinary members pin, whether or not their room allows it",
     edits: [

@@ -8,9 +8,10 @@ import { ACCOUNTS } from "./activities/identity.ts";
 import { MESSAGES } from "./activities/messages.ts";
 import { CATCHING_UP } from "./activities/notifications.ts";
 import { type Activity, type Company, Person } from "./activities/person.ts";
+import { POLLS } from "./activities/polls.ts";
 import { ROOMS } from "./activities/rooms.ts";
 
-const ACTIVITIES = { ...ABSENTEES, ...ACCOUNTS, ...CATCHING_UP, ...MESSAGES, ...ROOMS };
+const ACTIVITIES = { ...ABSENTEES, ...ACCOUNTS, ...CATCHING_UP, ...MESSAGES, ...POLLS, ...ROOMS };
 
 const WEIGHTS: Record<keyof typeof ACTIVITIES, number> = {
   send: 56,
@@ -26,6 +27,7 @@ const WEIGHTS: Record<keyof typeof ACTIVITIES, number> = {
   delete: 4,
   edit: 4,
   react: 5,
+  vote: 4,
   pin: 3,
   prefer: 2,
   "create-room": 2,

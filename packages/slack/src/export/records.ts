@@ -6,6 +6,7 @@ import {
   type ExportedPerson,
   type ExportedRoom,
   type Message,
+  type Poll,
   type Room,
   RoomRole,
   RoomVisibility,
@@ -202,6 +203,7 @@ export class Records {
         body: text === linked.body ? undefined : linked.body,
         exact: linked.exact || undefined,
         card: message.card,
+        poll: message.poll && this.#poll(message.poll),
         reply_to: stamps.of(message.replyToSeq),
         mentions: orNone(message.mentions)?.map((id) => this.#user(id)),
         mentioned_as: message.mentionedAs?.names,
@@ -211,6 +213,22 @@ export class Records {
 
   pathOf({ fileId, name }: Attachment): string {
     return `__uploads/${this.#id("F", fileId)}/${name.replace(NOT_IN_NAMES, "_")}`;
+  }
+
+  #poll(poll: Poll): object {
+    return {
+      question: poll.question,
+      options: poll.options,
+      voter_count: poll.voterCount,
+      multiple: poll.multiple,
+      anonymous: poll.anonymous,
+      closes_at_ms: poll.closesAtMs,
+      closed: poll.closed,
+      votes: poll.voters?.votes.map(({ accountId, options }) => ({
+        user: this.#user(accountId),
+        options,
+      })),
+    };
   }
 
   #nameOf(emoji: string): string {

@@ -8,6 +8,9 @@ import { texts } from "./texts.ts";
 
 /** With the message that exceeds it, a batch still fits a frame. */
 const BYTES_MAX = LIMITS.clientFrameBytesMax * 0.75;
+const POLL_BYTES = 4_096;
+/** More than it takes, since a frame's parts are bounded too, at one for every eight bytes. */
+const VOTE_BYTES = 144;
 const TURNS_TO_SEND = 4;
 
 /** A page's socket needs none, and its timers are slow while the tab is hidden. */
@@ -32,9 +35,10 @@ export class Batches {
   async add(message: ImportedMessage, roomName: string): Promise<void> {
     const { body, card, reactions, mentionIds, clientFileIds } = message;
     const ids = reactions.reduce((sum, { count }) => sum + 5 + count, mentionIds.length);
-    const { previews, mentionedAs } = message;
+    const { previews, mentionedAs, poll } = message;
     this.#bytes += 1_024 * (previews?.links.length ?? 0) + 70 * (mentionedAs?.names.length ?? 0);
     this.#bytes += 128 + utf8Length(body) + card.length + 8 * ids + 64 * clientFileIds.length;
+    if (poll) this.#bytes += POLL_BYTES + VOTE_BYTES * (poll.voters?.votes.length ?? 0);
     this.#roomNames.set(message.roomId, roomName);
     if (this.#messages.push(message) === LIMITS.importMessagesMax || this.#bytes >= BYTES_MAX)
       await this.send();

@@ -59,6 +59,10 @@ export class Destination {
     return this.chat.stateVersion >= SINCE_0_5_0;
   }
 
+  get hasPolls(): boolean {
+    return this.chat.stateVersion >= SINCE_0_5_0;
+  }
+
   /** Takes the step for a few at a time. */
   async each<Item>(all: readonly Item[], step: (item: Item) => Promise<unknown>): Promise<void> {
     for (const some of chunksOf(all, AT_ONCE)) await Promise.all(some.map(step));

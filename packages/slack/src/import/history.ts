@@ -6,6 +6,7 @@ import {
   ImportedKind,
   type ImportedMessage,
   LIMITS,
+  type Poll,
   type Reaction,
 } from "@parley/protocol";
 import { emojiNamed } from "../emoji.ts";
@@ -16,6 +17,7 @@ import type { Said } from "./days.ts";
 import { chunksOf, type Destination } from "./destination.ts";
 import { type Brought, type Files, filesOf } from "./files.ts";
 import type { Followers } from "./followers.ts";
+import { pollPartsOf } from "./own-poll.ts";
 import { authorOf, idsIn, type People } from "./people.ts";
 import type { References } from "./references.ts";
 import { markdownOf, piecesOf } from "./releases/0.4.0.ts";
@@ -125,6 +127,7 @@ export class History {
     if (problem) report.skip(problem, whereIs(said));
     const lacksLink = references.missing > 0 && !to.isDry;
     const [start = "", ...moreWords] = piecesOf(body);
+    const [poll, ...moreVotes] = await this.#pollPartsOf(said);
     const whole: ImportedMessage = {
       ...blank,
       body: start.trim() === "" && first.clientFileIds.length === 0 ? EMPTY : start,
@@ -133,6 +136,7 @@ export class History {
       mentionIds,
       mentionedAs,
       previews,
+      poll,
       replyToKey: keyOfTs(fieldsOf(record.parley).reply_to),
       reactions: record.reactions ? await this.#reactionsOf(said) : [],
       pinned: idsIn(record.pinned_to).length > 0 || place.pins.has(key),
@@ -141,6 +145,8 @@ export class History {
     };
     const copy = record.subtype === "thread_broadcast" && (await this.#copyOf(whole));
     await batches.add(whole, place.name);
+    for (const part of moreVotes)
+      await batches.add({ ...blank, kind: EDIT, poll: part }, place.name);
     if (copy) await batches.add(copy, place.name);
     if (lacksLink && this.#waiting.length < WAITING_MAX && moreWords.length === 0)
       this.#waiting.push({ said, sent: whole, notes: first.notes });
@@ -204,6 +210,16 @@ export class History {
       const problem = texts.skipLayouts;
       return { ...wordingOf({ text: record.text }, notes, references, to.hasExactForm), problem };
     }
+  }
+
+  /** Servers before 0.5.0 get only a poll's text. */
+  async #pollPartsOf(said: Said): Promise<Poll[]> {
+    const { people, to, report } = this.#parts;
+    const { poll } = fieldsOf(said.record.parley);
+    if (!isFields(poll)) return [];
+    if (to.hasPolls) return await pollPartsOf(poll, people);
+    report.skip(texts.skipLayouts, whereIs(said));
+    return [];
   }
 
   async #reactionsOf(said: Said): Promise<Reaction[]> {

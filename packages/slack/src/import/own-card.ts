@@ -4,7 +4,7 @@ import type { Card, CardButton, CardPart, CardSpan } from "@parley/protocol";
 import { type Fields, fieldsOf, listOf } from "../values.ts";
 
 const words = (value: unknown): string => (typeof value === "string" ? value : "");
-const whole = (value: unknown): number =>
+export const whole = (value: unknown): number =>
   Number.isSafeInteger(value) ? Math.max(0, Number(value)) : 0;
 
 /** What has the wrong type is left out. The servers check the rest. */

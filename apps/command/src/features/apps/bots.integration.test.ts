@@ -36,7 +36,7 @@ async function ann() {
 test("a bot made by command answers a slash command and a click in the terminal", async () => {
   const { client, run, address, roomId } = await ann();
   const bot = JSON.parse(
-    await run("bots create ship --room ops --command deploy --command form --json"),
+    await run("bots create ship --room ops --command deploy --command form --command poll --json"),
   );
   const app = new App({
     token: bot.token,
@@ -50,6 +50,7 @@ test("a bot made by command answers a slash command and a click in the terminal"
     await ack();
     await web.views.open({ trigger_id, view: modal("form", "A form") });
   });
+  app.command("/poll", ({ ack, body }) => ack(`The app asks ${body.text}`));
   await app.start();
   onTestFinished(async () => void (await app.stop()));
 
@@ -74,6 +75,8 @@ test("a bot made by command answers a slash command and a click in the terminal"
   await shows(/#2 .*Done/);
   chat.enter("/form");
   await shows(/opened a form for you; fill it in at http:/);
+  chat.enter("/poll Tea? | Yes | No");
+  await shows(/The app asks Tea/);
   chat.quit();
   await ended;
 });
@@ -118,8 +121,9 @@ test("a manifest is shown first, and makes a bot only once it is allowed", async
   expect(await run("bot list")).toMatch(/request URL .*status\n.*events: none\n.*strict order/);
 });
 
-test("every command of the terminal chat is known to hide a bot's", async () => {
+test("every command of the terminal chat is known to hide a bot's, or gives way to it", async () => {
   const names = (await allSlashCommands()).map(({ name }) => name);
   const commands = [...names, "deploy"].map((name) => ({ name, about: "" }));
-  expect(hiddenCommands(commands)).toEqual(names.map((name) => `/${name}`));
+  const hiding = names.filter((name) => !["poll", "vote", "close-poll"].includes(name));
+  expect(hiddenCommands(commands)).toEqual(hiding.map((name) => `/${name}`));
 });

@@ -48,7 +48,8 @@ export function useMessageActs(place: Place, { acts: writing, field }: Writing, 
         setPopup({ kind, message, anchor, pressed }),
       edit: ({ seq }: Message) => setEditedSeq(seq),
       editLast: () => {
-        const isEditable = (one: Message) => one.authorId === accountId && !one.deleted;
+        const isEditable = (one: Message) =>
+          one.authorId === accountId && !one.deleted && !one.poll;
         setEditedSeq(listed(source, isInRoom).findLast(isEditable)?.seq);
       },
       stopEditing: ({ seq }: Message) => {

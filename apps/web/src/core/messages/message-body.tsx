@@ -19,7 +19,7 @@ import { t } from "./texts.ts";
 const Card = lazyPart(async () => (await import("./card-view.tsx")).CardView);
 
 export function MessageBody({ message, isBlocked }: { message: Message; isBlocked: boolean }) {
-  const { card, deleted, clientMessageId } = message;
+  const { card, poll, deleted, clientMessageId } = message;
   const isNotice = clientMessageId.startsWith(NOTICE_PREFIX);
   const text = isNotice ? { body: storedInPageLanguage(message.body) } : message;
   const [isShown, setIsShown] = useState(false);
@@ -27,8 +27,9 @@ export function MessageBody({ message, isBlocked }: { message: Message; isBlocke
   // The files and marks under a text stand on its side.
   const direction = useMemo(() => directionOfExcerpt(text), [text]);
   const newProse = useCallback(() => referencesIn(message), [message]);
+  const words = <Markdown text={text} newProse={newProse} />;
   return (
-    <div className="body" dir={(!isHidden && direction) || "auto"}>
+    <div className="body" dir={poll ? undefined : (!isHidden && direction) || "auto"}>
       {deleted ? (
         <p className="deleted">{t("message.deleted")}</p>
       ) : isHidden ? (
@@ -38,10 +39,10 @@ export function MessageBody({ message, isBlocked }: { message: Message; isBlocke
         </p>
       ) : card ? (
         <Card card={card} botId={message.authorId} roomId={message.roomId} seq={message.seq} />
+      ) : poll ? (
+        <Added to="poll" message={message} poll={poll} fallback={words} />
       ) : (
-        <Folded text={text.body}>
-          <Markdown text={text} newProse={newProse} />
-        </Folded>
+        <Folded text={text.body}>{words}</Folded>
       )}
       {!deleted && <Added to="messageMarks" message={message} />}
       {message.version > 0 && !deleted && (

@@ -36,6 +36,7 @@ import {
 import { accountView, roomView } from "../../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
 import { mailboxOf } from "../identity/index.ts";
+import { withVoters } from "../messages/index.ts";
 import {
   EARLIER_FORMS,
   EXPIRED,
@@ -181,6 +182,8 @@ const exportMessages = read("exportMessages", {
         if (reaction.count === reaction.accountIds.length) continue;
         reaction.accountIds = context.db.all(REACTED, message.id, reaction.emoji, exportId);
       }
+      // A changed vote leaves no earlier form, and the counts must match the names.
+      if (found.message.poll) message.poll = withVoters(context, message.id, found.message.poll);
       bytes += bytesOf(message);
       if (messages.push(message) === PAGE_ROWS || bytes >= PAGE_BYTES)
         return { messages, next: message.seq };
@@ -200,10 +203,11 @@ function cameLater(rows: Rows, asker: AccountRow, roomId: number, exportId: numb
 }
 
 /** Of the parts that can be large, roughly. */
-function bytesOf({ body, card, previews, attachments, reactions }: Message): number {
+function bytesOf({ body, card, previews, attachments, reactions, poll }: Message): number {
   const reactors = reactions.reduce((sum, { count }) => sum + 8 + count, 0);
   const shown = (card ? LIMITS.cardBytesMax / 2 : 0) + (previews ? 2_000 : 0);
-  return body.length + shown + 300 * attachments.length + 5 * reactors;
+  const polled = poll ? body.length + 24 * (poll.voters?.votes.length ?? 0) : 0;
+  return body.length + shown + polled + 300 * attachments.length + 5 * reactors;
 }
 
 function purge({ state, ageMs }: ApplyContext): void {

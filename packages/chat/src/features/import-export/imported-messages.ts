@@ -44,7 +44,7 @@ import {
   SENDERS,
 } from "../../state/tables.ts";
 import { authorName } from "../../state/views.ts";
-import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
+import { STATE_VERSION_0_3_0, STATE_VERSION_0_5_0 } from "../../state-version.ts";
 import { checkLine, LINES } from "../../text.ts";
 import { checkStoredCard, orNull } from "../apps/index.ts";
 import { checkFileIds } from "../files/index.ts";
@@ -54,6 +54,7 @@ import {
   FOLLOWS,
   markThreadRead,
   moveReadPosition,
+  pollMessageOf,
   repliesUpTo,
   storedBody,
   storeMessage,
@@ -69,6 +70,7 @@ import {
 } from "../shared/import-store.ts";
 import { checkBotHolders } from "./access-rules.ts";
 import { mentionsOf, previewsOf, withFiles, withReactions } from "./imported-extras.ts";
+import { checkImportedPoll, importPoll, importVotes } from "./imported-polls.ts";
 
 const {
   IMPORTED_KIND_EDIT: EDIT,
@@ -106,6 +108,7 @@ const importMessages = served("importMessages", async (node, { messages }, calle
       if (message.card.length > 0 && importsAsIn030(node.accessCache))
         checkStoredCard(message.card);
       const afterKey = lastKeys.get(roomId) ?? "";
+      if (message.poll) Object.assign(message, pollMessageOf(message.poll), { card: NO_BYTES });
       const command = node.command("importMessage", { message, afterKey }, actor);
       if (message.kind !== EDIT) lastKeys.set(roomId, message.key);
       const { seq, added, changed } = ImportOutcome.decode(
@@ -162,6 +165,7 @@ function checkMessage(message: ImportedMessage): void {
     mentionIds.length <= LIMITS.mentionsMax && mentionIds.every(isId),
     "A mention is out of range.",
   );
+  if (message.poll) checkImportedPoll(message.poll);
   if (reactions.length === 0) return;
   const ids = reactions.flatMap(({ accountIds }) => accountIds);
   const areFew =
@@ -171,8 +175,8 @@ function checkMessage(message: ImportedMessage): void {
 }
 
 const importMessage = logged("importMessage", ImportOutcome, {
-  since: ({ message }) => versionFor(message, STATE_VERSION_0_3_0),
-  costUs: 40,
+  since: ({ message }) =>
+    message?.poll ? STATE_VERSION_0_5_0 : versionFor(message, STATE_VERSION_0_3_0),
   check({ message, afterKey }) {
     ensure(message !== undefined, "The message is missing.");
     checkMessage(message as ImportedMessage);
@@ -251,6 +255,7 @@ function append(context: ApplyContext, room: RoomRow, message: ImportedMessage):
     source: "",
     previews: deleted ? null : previewsOf(context, message),
     exact: !deleted && isExact(message),
+    poll: message.poll && !deleted ? importPoll(context, id, message.poll) : null,
   };
   imported.note(room, row);
   if (message.kind === MISSING_ROOT) saveKey(context, row.clientMessageId, id);
@@ -287,6 +292,7 @@ function revise(
   const attachments = withFiles(context, row, message.clientFileIds);
   if (row.deleted) return false;
   const reactions = withReactions(context, row, message.reactions);
+  const poll = importVotes(context, row, message.poll);
   const pinnedRevision = row.pinnedRevision || (message.pinned ? context.revision : 0);
   const body = storedBody(context, message.body);
   const exact = isExact(message);
@@ -296,15 +302,17 @@ function revise(
   const isBetter =
     message.kind === EDIT || attachments !== row.attachments || importsAsIn030(context.state);
   const differs = body !== row.body || exact !== row.exact;
-  const isRewritten = isEdited || (isBetter && editedAtMs === row.editedAtMs && differs);
+  const isRewritten =
+    poll === null && (isEdited || (isBetter && editedAtMs === row.editedAtMs && differs));
   const isSame =
     attachments === row.attachments &&
     reactions === row.reactions &&
+    poll === row.poll &&
     pinnedRevision === row.pinnedRevision;
   if (isSame && !isRewritten) return false;
   const version = row.version + Number(isEdited);
   const text = isRewritten && { body, exact, card: orNull(message.card), editedAtMs, version };
-  context.publishMessage(room, row, { ...text, attachments, reactions, pinnedRevision });
+  context.publishMessage(room, row, { ...text, attachments, reactions, poll, pinnedRevision });
   if (isEdited) eraseFrom(context, room, message.key, message.sequels + 1);
   return true;
 }

@@ -14,6 +14,7 @@ import {
 } from "../../state/tables.ts";
 import { FILES } from "../files/index.ts";
 import { REACTIONS, repliesUpTo } from "../messages/index.ts";
+import { reassignVote } from "./imported-polls.ts";
 
 /** A step looks at so many numbers, and changes so many messages (P11). */
 const SEQS_MAX = 1_000;
@@ -39,7 +40,7 @@ export type Reassignment = typeof REASSIGNMENTS.blank;
 
 const CANDIDATES = MESSAGES.where(
   `room_id = ? AND seq > ? AND seq <= ? AND (+author_id IN (?, ?) OR reactions IS NOT NULL
-   OR mentions IS NOT NULL OR thread IS NOT NULL) ORDER BY seq`,
+   OR mentions IS NOT NULL OR thread IS NOT NULL OR poll IS NOT NULL) ORDER BY seq`,
 );
 const REACTIONS_OF = REACTIONS.where("message_id = ? AND emoji = ? ORDER BY id");
 const FILES_OF = FILES.where("room_id = ? AND message_id = ? AND message_id > 0");
@@ -133,6 +134,8 @@ function withReceiver(
   }
   const reactions = row.reactions && reactionsWithReceiver(context, row, job);
   if (reactions) change.reactions = reactions;
+  const poll = reassignVote(context, row, job.accountId, job.receiverId);
+  if (poll) change.poll = poll;
   return change;
 }
 

@@ -25,6 +25,7 @@ import { isExactAfter, versionFor } from "./exact.ts";
 import { keepPreviews } from "./link-previews.ts";
 import { correctCounts, withoutNames } from "./mentions.ts";
 import { checkBody, ownMessage, storedBody, validateBody } from "./messages.ts";
+import { texts } from "./texts.ts";
 import { summaryWithout } from "./threads.ts";
 
 const edit = write("edit", {
@@ -95,6 +96,8 @@ export function editable(
   checkNotBlocked(context, membership);
   const row = visibleMessage(context, membership, seq);
   if (row.authorId !== account.id) throw denied(`Message ${seq} is not yours.`);
+  // Its votes were cast for these words.
+  if (row.poll !== null) throw denied(texts.pollNotEditable);
   return { room: membership.room, row };
 }
 
@@ -126,6 +129,7 @@ const TOMBSTONE = {
   card: null,
   source: "",
   previews: null,
+  poll: null,
 };
 
 /**

@@ -17,6 +17,13 @@ export {
   validateBody,
 } from "./messages.ts";
 export { additionOf, NOTICES, type NoticeRow } from "./notices.ts";
+export {
+  checkChoice,
+  checkPoll,
+  fixedValuesOf,
+  pollMessageOf,
+  withoutVotes,
+} from "./poll-content.ts";
 export { quotedBy } from "./quoted.ts";
 export { REACTIONS } from "./reactions.ts";
 export { dueRepeatingReminders } from "./repeating-reminders.ts";
@@ -43,3 +50,4 @@ export {
 } from "./threads.ts";
 export { moveReadPosition, unreadAtSignIn } from "./unread.ts";
 export { repliesUpTo, unreadInRoom } from "./unread-counts.ts";
+export { choiceOf, storeVote, toChoice, VOTES, withVoters } from "./vote-store.ts";

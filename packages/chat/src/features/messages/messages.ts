@@ -6,6 +6,7 @@ import {
   MentionList,
   Message,
   ParleyError,
+  Poll,
   type SendCommand,
   type SendRequest,
   SendResponseFields,
@@ -40,7 +41,7 @@ import {
   type SenderRow,
 } from "../../state/tables.ts";
 import { authorName } from "../../state/views.ts";
-import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
+import { STATE_VERSION_0_3_0, STATE_VERSION_0_5_0 } from "../../state-version.ts";
 import { checkLine, LINES, VISIBLE } from "../../text.ts";
 import { attachFiles, checkFileIds } from "../files/index.ts";
 import { skippedUpTo } from "../shared/retention-store.ts";
@@ -48,6 +49,7 @@ import { versionFor } from "./exact.ts";
 import { addMentions, correctCounts, type Mentions, mentionsOf, NO_MENTIONS } from "./mentions.ts";
 import { missedMessages } from "./missed-messages.ts";
 import { noteQuote } from "./notices.ts";
+import { checkClosingTime, checkPoll, fixedValuesOf, withoutVotes } from "./poll-content.ts";
 import { tellQuoted } from "./quoted.ts";
 import { texts } from "./texts.ts";
 import { addReply, liveRoot } from "./threads.ts";
@@ -62,7 +64,8 @@ const DESCENDING = messagesWhere(`${BETWEEN} DESC LIMIT ?`);
  * scheduled message takes the same steps.
  */
 export const SEND = {
-  since: (command) => versionFor(command, VERSIONS_0_1_0.send(command)),
+  since: (command) =>
+    command.poll ? STATE_VERSION_0_5_0 : versionFor(command, VERSIONS_0_1_0.send(command)),
   isRateLimited: true,
   // The mentions are filled in just before it is proposed; see service/writes.ts.
   prepare: (request: SendRequest) => sendDraft(request, NO_MENTIONS),
@@ -80,6 +83,7 @@ export const SEND = {
     checkSeq(command.replyToSeq, 0);
     checkSeq(command.threadRootSeq, 0);
     checkMentionIds(mentionIds);
+    if (command.poll) checkPoll(command.poll);
   },
   // The message's row remembers its client id, even after deletion.
   retryKey: "idempotent",
@@ -115,6 +119,7 @@ export function addMessage(
   const { roomId, threadRootSeq } = command;
   const membership = checkMaySend(context, account, command);
   const { room } = membership;
+  if (command.poll) checkClosingTime(command.poll, context.dateMs);
   const root = threadRootSeq > 0 ? liveRoot(context, membership, threadRootSeq) : undefined;
   const attachments = hasFiles(command) ? attachFiles(context, account, command) : null;
   const mentions = hasMentions(command) ? mentionsOf(context, membership, command) : undefined;
@@ -211,6 +216,7 @@ function append(
     source: command.source ?? "",
     previews: null,
     exact: command.exact === true,
+    poll: command.poll ? Poll.encode(withoutVotes(command.poll)).finish() : null,
   };
   storeMessage(context, room, sender, row);
   return row;
@@ -287,6 +293,8 @@ function hasMentions({ mentionIds, mentionsRoom }: SendCommand): boolean {
 /** Without `exact`, which an older client on the same outbox leaves out of its retry. */
 function sendContentHash(command: NewMessage): number {
   const { roomId, body, replyToSeq, threadRootSeq } = command;
+  // A node of another release may write another body for the same poll.
+  if (command.poll) return contentHash([roomId, threadRootSeq, ...fixedValuesOf(command.poll)]);
   // The same source may give another body, once a room that it names has been renamed.
   const values = [roomId, command.source || body, replyToSeq];
   // Left out when 0, to match the hashes from before threads.
@@ -303,7 +311,13 @@ function sendResponse(message: Uint8Array): Uint8Array {
 export function ownMessage({ state }: ApplyContext, row: MessageRow): Message {
   const member = state.member(row.roomId, row.authorId);
   const isSeen = member !== undefined && row.seq > historyFloor(state.room(row.roomId), member);
-  const untouched = { changedRevision: 0, reactions: null, pinnedRevision: 0, thread: null };
+  const untouched = {
+    changedRevision: 0,
+    reactions: null,
+    pinnedRevision: 0,
+    thread: null,
+    poll: null,
+  };
   const author = authorName(state.account(row.authorId));
   return messageView(isSeen ? row : { ...row, ...untouched }, author);
 }

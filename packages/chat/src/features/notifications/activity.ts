@@ -213,6 +213,7 @@ function placeView(
     exact: undefined,
     attachments: [],
     card: undefined,
+    poll: undefined,
     previews: undefined,
   };
   return { roomId, threadRootSeq, root: isBlocked ? { ...root, ...unsaid } : root };

@@ -19,7 +19,10 @@ type Caller = Pick<ParleyClient, "call">;
 /** Older ones are forgotten (P11). */
 const EPHEMERALS_MAX = 50;
 
-/** Those of the page and the terminal chat. They come before a bot's command of the same name. */
+/**
+ * Those of the page and the terminal chat that come before a bot's command of the same name. Newer
+ * ones, such as /poll, give way, so that no upgrade takes a command from an app.
+ */
 const BUILT_IN_COMMANDS = `accounts activity attach banned block bookmark click create delete delete-room dm edit follow
   forward help history invite invite-link invite-links join kick later leave mute mute-member
   my-status name notifications notify open-history password-link pin pinning pins private quit react

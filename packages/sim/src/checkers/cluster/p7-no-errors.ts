@@ -52,7 +52,7 @@ export class P7NoErrors implements Checker {
     const reason = failureOf(outcome);
     if (reason === undefined) return;
     // A send has no deadline: it waits in the outbox for as long as it takes.
-    const isSend = operation.kind.kind === "send";
+    const isSend = operation.kind.kind === "send" && !operation.kind.isPoll;
     const servedUs = this.#now() - this.#servedSinceUs(operation.client);
     if (!isSend && servedUs < RECOVERY_US) return;
     this.#report({

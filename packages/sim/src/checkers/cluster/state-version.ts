@@ -36,7 +36,7 @@ const LATER: { readonly [N in CallName]?: CoverageName } = {
 };
 
 /** These fields came a release after their operation, so each is a feature of its own. */
-const LATER_FIELDS = ["quietDays", "pausedUntilMs", "language"];
+const LATER_FIELDS = ["quietDays", "pausedUntilMs", "language", "exact"];
 
 function featureOf(name: string, fields: object = {}): string {
   return [name, ...LATER_FIELDS.filter((field) => field in fields)].join(" with ");

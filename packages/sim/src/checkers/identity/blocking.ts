@@ -73,6 +73,7 @@ export class Blocking implements Checker {
         return;
       case "edit":
       case "react":
+      case "vote":
         this.#written(index, op.value.roomId, accountId, outcome, isDone);
         return;
     }

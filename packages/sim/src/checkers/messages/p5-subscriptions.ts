@@ -212,6 +212,7 @@ function sameMessage(a: Message, b: Message): boolean {
     a.sentAtMs === b.sentAtMs &&
     reactionsText(a) === reactionsText(b) &&
     a.pinned === b.pinned &&
+    JSON.stringify(a.poll) === JSON.stringify(b.poll) &&
     mentionsText(a) === mentionsText(b) &&
     a.threadRootSeq === b.threadRootSeq &&
     threadText(a) === threadText(b)

@@ -55,6 +55,7 @@ export class Muting implements Checker {
         this.#judge(index, op.value.roomId, accountId, outcome, `send ${op.value.clientMessageId}`);
         return;
       case "edit":
+      case "vote":
         this.#judge(index, op.value.roomId, accountId, outcome, requestId);
         return;
       case "react":

@@ -1,0 +1,7 @@
+import { catalogue } from "../../../text/catalogue.ts";
+import { english as shared } from "../../../text/texts.ts";
+
+export const { english, t } = catalogue({
+  ...shared,
+  "poll.create": "Create poll",
+});

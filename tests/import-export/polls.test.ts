@@ -1,0 +1,113 @@
+// Polls move to another chat with an export. The chats are in memory.
+import { buffer } from "node:stream/consumers";
+import { commandOf, NOBODY } from "@parley/chat";
+import type { ParleyClient } from "@parley/client";
+import { ChatExport } from "@parley/client/export";
+import { LIMITS, SINCE_0_5_0 } from "@parley/protocol";
+import { SlackImport } from "@parley/slack/import";
+import { unzip } from "unzipit";
+import { expect, onTestFinished, test } from "vitest";
+import { World } from "../../packages/chat/test/support/server-world.ts";
+import { team } from "../../packages/chat/test/support/team.ts";
+
+/** A chat knows its own export by the time at which it began. */
+async function chat(beginsAfterMs: number) {
+  const world = await World.upgraded();
+  await world.clock.advance(beginsAfterMs);
+  const people = await team(world);
+  // Each call drives the virtual clock, so they take turns.
+  let last: Promise<unknown> = Promise.resolve();
+  const call: typeof people.ann.call = (name, request) => {
+    const answer = last.then(() => people.ann.call(name, request));
+    last = answer.catch(() => {});
+    return answer;
+  };
+  return { ...people, client: { call: call as ParleyClient["call"], stateVersion: SINCE_0_5_0 } };
+}
+
+/** Dan and Eve have voted in a poll with names, and in an anonymous one. */
+async function scene() {
+  const from = await chat(0);
+  const to = await chat(60_000);
+  const dan = await from.join("dan");
+  const eve = await from.join("eve");
+  const roomId = await dan.room("lunch", 1, "eve");
+  for (const seq of [1, 2]) {
+    const poll = { question: "Where?", options: ["*Pizza*", "Sushi"], multiple: true };
+    await dan.call("createPoll", { roomId, ...poll, anonymous: seq === 2 });
+    await dan.call("vote", { roomId, seq, options: [1, 2] });
+    await eve.call("vote", { roomId, seq, options: [2] });
+  }
+  async function move(alter = (json: string) => json) {
+    const exporting = new ChatExport(from.client, { everything: true, emojiNames: {} });
+    const zip = await unzip(new Uint8Array(await buffer(exporting.bytes())));
+    const entries = Object.entries(zip.entries).map(async ([path, entry]) => {
+      const blob = new Blob([alter(await entry.text())]);
+      return { path, size: blob.size, open: async () => blob.stream() };
+    });
+    const source = await SlackImport.open(await Promise.all(entries), to.client);
+    const files = { obstacleTo: () => undefined, upload: () => expect.unreachable() };
+    return await source.run(await source.plan(), { files, isDry: false });
+  }
+  async function moved() {
+    const roomId = (await to.ann.call("listRooms", { public: true })).rooms[0]?.id ?? 0;
+    const { messages } = await to.ann.call("history", { roomId });
+    const { voterIds } = await to.ann.call("getPoll", { roomId, seq: 1, votersOf: 2 });
+    const { accounts } = await to.ann.call("getPeople", { accountIds: voterIds });
+    const counts = messages.map(
+      ({ poll }) => `${poll?.options.map(({ count }) => count)} of ${poll?.voterCount}`,
+    );
+    return { messages, counts, voterIds, names: accounts.map(({ username }) => username).sort() };
+  }
+  return { to, eve, roomId, move, moved };
+}
+
+test("polls arrive closed with their votes, and a later export brings changed ones", async () => {
+  const { importVotesMax } = LIMITS;
+  Object.assign(LIMITS, { importVotesMax: 1 });
+  onTestFinished(() => void Object.assign(LIMITS, { importVotesMax }));
+  const { eve, roomId, move, moved } = await scene();
+  expect((await move()).skipped).toEqual([]);
+  const { messages } = await eve.call("history", { roomId });
+  expect(await moved()).toMatchObject({
+    messages: messages.map(({ body, exact, poll }) => ({
+      body,
+      exact,
+      poll: { ...poll, closed: true },
+    })),
+    names: ["dan", "eve"],
+  });
+  expect((await move()).done).toMatchObject({ added: 0, changed: 0 });
+  for (const seq of [1, 2]) await eve.call("vote", { roomId, seq, options: [1] });
+  await move();
+  expect(await moved()).toMatchObject({ counts: ["2,1 of 2", "2,1 of 2"], names: ["dan"] });
+});
+
+test("an altered export can't part a poll from its text", async () => {
+  const { move, moved } = await scene();
+  await move((json) => json.replaceAll('"question":"Where?"', '"question":"When?"'));
+  await move((json) => json.replaceAll('"type":"message"', '$&,"edited":{}'));
+  const same = { body: expect.stringContaining("When?"), poll: { question: "When?" } };
+  expect((await moved()).messages).toMatchObject([same, same]);
+});
+
+test("whoever gets two imported people's history has one vote", async () => {
+  const { to, move, moved } = await scene();
+  await move();
+  for (const accountId of (await moved()).voterIds) {
+    while (!(await to.ann.call("reassignImported", { accountId, receiverId: to.bob.id })).done);
+  }
+  expect(await moved()).toMatchObject({ counts: ["1,1 of 1", "1,2 of 2"], names: ["bob"] });
+});
+
+test("P15: undoing the import erases its votes", async () => {
+  const { to, move } = await scene();
+  const votes = () => to.world.log.db.prepare("SELECT 1 FROM votes").all();
+  await move();
+  expect(votes()).toHaveLength(2);
+  while (!(await to.ann.call("undoImports")).done);
+  const { clock, service } = to.world;
+  const caller = { identity: undefined, remote: "", deadlineMs: clock.monotonicMs() + 5_000 };
+  await clock.finish(service.node.submit(commandOf("sweep", {}, NOBODY), caller));
+  expect(votes()).toEqual([]);
+});
