@@ -12,18 +12,27 @@ export type Search = (query: string) => readonly Hit[];
 const HITS_MAX = 20;
 /** Most readers chat. The generated reference repeats every word, and would bury the guides. */
 const WEIGHTS: readonly (readonly [prefix: string, weight: number])[] = [
-  ["/help/using/", 2],
+  ["/help/using/", 2.5],
   ["/help/administering/", 1.4],
-  ["/help/reference/", 0.4],
-  ["/help/changelog", 0.3],
+  ["/help/reference/", 0.2],
+  ["/help/changelog", 0.15],
 ];
 
-const FILLERS = new Set("a an can do does how i is my the to what".split(" "));
+const FILLERS = new Set("a an can do does how i is me my of the to what where".split(" "));
+/** Other chats' words for what the manual calls otherwise. */
+const SYNONYMS = new Map([
+  ["channel", "room"],
+  ["someone", "somebody"],
+  ["avatar", "picture"],
+]);
 
-/** Makes "Backups" and "backup" one term. */
-function stemOf(word: string): string | undefined {
+/** A word's singular, and its stem if that differs. "Muting" and "mutes" share the stem "mut". */
+function termsOf(word: string): string[] {
   const lower = word.toLowerCase();
-  return FILLERS.has(lower) ? undefined : lower.replace(/(?<=.{2}[^s])s$/, "");
+  if (FILLERS.has(lower)) return [];
+  const singular = lower.replace(/(?<=.{2}[^s])s$/, "");
+  const term = SYNONYMS.get(singular) ?? singular;
+  return [...new Set([term, term.replace(/(?<=.{3})(?:ing|e)$/, "")])];
 }
 
 export async function searchIn(sections: readonly Section[]): Promise<Search> {
@@ -34,19 +43,22 @@ export async function searchIn(sections: readonly Section[]): Promise<Search> {
     extractField: (section: Section, field) => section[field as keyof Section] || section.page,
     // An underscore joins: `DISK_FULL` and `db_path` are words.
     tokenize: (text) => text.split(/[^\p{L}\p{N}_]+/u),
-    processTerm: stemOf,
+    processTerm: termsOf,
   });
   await index.addAllAsync(sections, { chunkSize: 100 });
   const byUrl = new Map(sections.map((section) => [section.url, section]));
   const options = {
+    processTerm: (word: string) => termsOf(word).at(-1),
     prefix: true,
-    fuzzy: (term: string) => term.length > 4 && 0.2,
     boost: { page: 2, heading: 3 },
     boostDocument: (url: string) => WEIGHTS.find(([prefix]) => url.startsWith(prefix))?.[1] ?? 1,
   };
+  const withTypos = { ...options, fuzzy: (term: string) => term.length > 4 && 0.2 };
   return (query) => {
-    const withAllWords = index.search(query, { ...options, combineWith: "AND" });
-    const found = withAllWords.length > 0 ? withAllWords : index.search(query, options);
+    // Typos come second, or "block" would also find "clock".
+    let found = index.search(query, { ...options, combineWith: "AND" });
+    if (found.length === 0) found = index.search(query, { ...withTypos, combineWith: "AND" });
+    if (found.length === 0) found = index.search(query, withTypos);
     return found.slice(0, HITS_MAX).flatMap(({ id, terms }) => {
       const section = byUrl.get(id);
       return section ? { ...section, terms } : [];
