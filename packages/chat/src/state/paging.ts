@@ -1,6 +1,6 @@
 // Page sizes and page tokens. Whatever is wrong with them is thrown as a ParleyError.
 import { LIMITS, ParleyError } from "@parley/protocol";
-import { looseName } from "@parley/protocol/text";
+import { looseSpellings } from "@parley/protocol/text";
 import { invalid } from "../checks.ts";
 import { hashText, hashValues, type SqlValue } from "../sql/hash.ts";
 import { roomKeyOf } from "../text.ts";
@@ -74,12 +74,12 @@ export function foldPattern(pattern: string): string {
   return roomKeyOf(pattern);
 }
 
-/** Whether each typed word occurs in one of some texts, whatever the case and the accents. */
+/** Whether each typed word occurs in one of some texts, in any of their `looseSpellings`. */
 export function wordsMatcher(typed: string): (...texts: string[]) => boolean {
-  const words = looseName(foldPattern(typed)).match(/[^\s@#]\S*/g) ?? [];
+  const words = (foldPattern(typed).match(/[^\s@#]\S*/g) ?? []).map(looseSpellings);
   return (...texts) => {
-    const all = words.length === 0 ? "" : looseName(texts.join(" "));
-    return words.every((word) => all.includes(word));
+    const all = words.length === 0 ? "" : texts.flatMap(looseSpellings).join(" ");
+    return words.every((spellings) => spellings.some((word) => all.includes(word)));
   };
 }
 

@@ -19,3 +19,23 @@ export function looseName(name: string): string {
   const bare = name.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
   return bare.replace(/[^ -~]/g, (letter) => PLAIN[letter] ?? letter);
 }
+
+/** How these letters are written where a keyboard or a passport lacks them. */
+const DIGRAPHS: Record<string, string> = { ä: "ae", ö: "oe", ü: "ue", ø: "oe", å: "aa" };
+const CJK = String.raw`[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{scx=Hang}]`;
+/** Chinese, Japanese and Korean names are written with or without a gap between their parts. */
+const OPTIONAL_GAP = new RegExp(`(?<=${CJK})[ ・·](?=${CJK})`, "gu");
+
+/** `looseName`, and the other usual spelling: "mueller" for "Müller", "田中太郎" for "田中 太郎". */
+export function looseSpellings(name: string): readonly string[] {
+  if (!/[^ -~]/.test(name)) return [name.toLowerCase()];
+  const composed = name.normalize("NFC").toLowerCase();
+  const spelledOut = composed.replace(/[äöüøå]/g, (letter) => DIGRAPHS[letter] ?? letter);
+  return [looseName(name), looseName(spelledOut).replace(OPTIONAL_GAP, "")];
+}
+
+/** Whether some spelling of `name` contains some spelling of `typed`. */
+export function nameIncludes(name: string, typed: string): boolean {
+  const parts = looseSpellings(typed);
+  return looseSpellings(name).some((spelling) => parts.some((part) => spelling.includes(part)));
+}

@@ -27,11 +27,14 @@ const PEOPLE = [
   ["hugo", "Hugo Müller-Lüdenscheidt"],
   ["lk", "Łukasz Strauß"],
   ["josé", ""],
+  ["tt", "田中\u3000太郎"],
 ];
 
 test.each([
   ["mül", ["hugo", "samule"]],
   ["MU\u0308LL", ["hugo"]],
+  ["Mueller", ["hugo"]],
+  ["田中太郎", ["tt"]],
   ["luden", ["hugo"]],
   ["lukasz strauss", ["lk"]],
   ["jose", ["josé"]],

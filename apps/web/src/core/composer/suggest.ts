@@ -1,8 +1,7 @@
 // What is being typed at the cursor, and which names fit it.
 import { completableAt } from "@parley/client/browser";
-import { isCodeOpen, MENTION_SIGN } from "@parley/protocol/text";
+import { isCodeOpen, MENTION_SIGN, nameIncludes } from "@parley/protocol/text";
 import type { ReactNode } from "react";
-import { folded } from "../../ui/format.ts";
 
 const SHOWN_MAX = 8;
 /** Longer than any pattern can match. */
@@ -44,11 +43,10 @@ export function matching<Item>(
   typed: string,
   namesOf: (item: Item) => readonly string[],
 ): readonly Item[] {
-  const wanted = folded(typed);
   const rankOf = (names: readonly string[]) => {
     if (names[0]?.toLowerCase() === typed.toLowerCase()) return 0;
-    const all = ` ${folded(names.join("\n "))}`;
-    return all.includes(` ${wanted}`) ? 1 : all.includes(wanted) ? 2 : -1;
+    const all = ` ${names.join("\n ")}`;
+    return nameIncludes(all, ` ${typed}`) ? 1 : nameIncludes(all, typed) ? 2 : -1;
   };
   const found = items
     .map((item) => ({ item, rank: rankOf(namesOf(item)) }))

@@ -1,8 +1,8 @@
 import type { Account, CallOptions, ParleyClient } from "@parley/client/browser";
+import { nameIncludes } from "@parley/protocol/text";
 import { useRef } from "react";
 import { loadPages } from "../../chat/pages.ts";
 import { useChat } from "../../ui/chat-context.ts";
-import { folded } from "../../ui/format.ts";
 import { useWhileTyping } from "../../ui/while-typing.ts";
 
 const FOUND_MAX = 8;
@@ -18,8 +18,10 @@ export function plainPattern(text: string): string {
 
 /** Whether `text` starts the username, or any word of the display name. */
 function isNamed({ username, displayName }: Account, text: string): boolean {
-  const words = (name: string) => ` ${folded(name).replaceAll("-", " ")}`;
-  return text !== "" && (words(username) + words(displayName)).includes(words(text));
+  const words = (name: string) => ` ${name.replaceAll("-", " ")}`;
+  return (
+    text !== "" && [username, displayName].some((name) => nameIncludes(words(name), words(text)))
+  );
 }
 
 function exactFirst(people: readonly Account[], text: string): Account[] {

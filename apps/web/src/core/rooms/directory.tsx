@@ -1,10 +1,11 @@
 // All rooms that one can open, and people to message.
 import type { Account, Room } from "@parley/client/browser";
+import { nameIncludes } from "@parley/protocol/text";
 import { useState } from "react";
 import { loadPages } from "../../chat/pages.ts";
 import { useChat, useRooms, useShown } from "../../ui/chat-context.ts";
 import { Form } from "../../ui/form.tsx";
-import { compareNames, folded, isDirect, plainName } from "../../ui/format.ts";
+import { compareNames, isDirect, plainName } from "../../ui/format.ts";
 import { useAction } from "../../ui/hooks.ts";
 import { Modal } from "../../ui/modal.tsx";
 import type { DialogProps } from "../../ui/open-dialog.ts";
@@ -41,7 +42,7 @@ export function Directory({ text: initial, onClose }: DialogProps) {
   });
   const { rooms = [], hasMore, accounts } = found.value ?? {};
   const own = useRooms()
-    .rooms.filter((room) => !isDirect(room) && folded(room.name).includes(folded(name)))
+    .rooms.filter((room) => !isDirect(room) && nameIncludes(room.name, name))
     .sort((one, other) => compareNames(one.name, other.name));
   useShown(accounts?.map(({ id }) => id) ?? []);
   const open = ({ id }: Room) => {

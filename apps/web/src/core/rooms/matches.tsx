@@ -1,15 +1,8 @@
 // Finds one's rooms by a part of their name, for lists to pick from.
 import { type Account, addressedIn, type Room } from "@parley/client/browser";
+import { looseSpellings, nameIncludes } from "@parley/protocol/text";
 import { useChat } from "../../ui/chat-context.ts";
-import {
-  compareNames,
-  folded,
-  isDirect,
-  peerOf,
-  roomName,
-  talkName,
-  waitingIn,
-} from "../../ui/format.ts";
+import { compareNames, isDirect, peerOf, roomName, talkName, waitingIn } from "../../ui/format.ts";
 import { Face } from "../people/avatar.tsx";
 import { Handle } from "../people/names.tsx";
 import { StatusMark } from "../people/status.tsx";
@@ -28,15 +21,14 @@ export function matches(
   ownId: number,
   recentIds: readonly number[] = [],
 ): readonly Room[] {
-  const wanted = folded(text.trim());
+  const wanted = text.trim();
   const words = wanted.split(/[\s,،、，]+/);
   const ranked = rooms.flatMap((room) => {
-    const name = folded(`${roomName(room, ownId)} ${room.peer?.username ?? ""}`.trim());
-    const at = name.indexOf(wanted);
-    if (at < 0 && !(room.group && words.every((word) => name.includes(word)))) return [];
-    const fit = name === wanted ? -1 : at === 0 ? 0 : /[\s_-]/.test(name[at - 1] ?? "") ? 1 : 2;
+    const name = `${roomName(room, ownId)} ${room.peer?.username ?? ""}`.trim();
+    const parts = room.group ? words : [wanted];
+    if (!parts.every((part) => nameIncludes(name, part))) return [];
     const ranks = [
-      fit,
+      fitOf(name, wanted),
       // A typed name means the person rather than a group with them.
       Number(wanted !== "" && !!room.group),
       urgencyOf(room),
@@ -51,6 +43,18 @@ export function matches(
       compareNames(one.name, other.name),
   );
   return ranked.slice(0, SHOWN_MAX).map(({ room }) => room);
+}
+
+/** The lower, the better the text fits the name, in the best of their spellings. */
+function fitOf(name: string, text: string): number {
+  const fits = looseSpellings(name).flatMap((spelling) =>
+    looseSpellings(text).map((wanted) => {
+      const at = spelling.indexOf(wanted);
+      if (at === 0) return spelling === wanted ? 0 : 1;
+      return /[\s_-]/.test(spelling[at - 1] ?? "") ? 2 : 3;
+    }),
+  );
+  return Math.min(...fits);
 }
 
 /** The lower, the more urgent. */

@@ -1,9 +1,10 @@
 // Making and changing the user's own sections of the sidebar.
 import { LIMITS, type Room, SINCE_0_4_0, type SidebarSection } from "@parley/client/browser";
+import { nameIncludes } from "@parley/protocol/text";
 import type { Chat } from "../../chat/chat.ts";
 import { useChat, useRooms, useSupport } from "../../ui/chat-context.ts";
 import { Field, Form, type Submit } from "../../ui/form.tsx";
-import { folded, placeName, plainName } from "../../ui/format.ts";
+import { placeName, plainName } from "../../ui/format.ts";
 import { useAction } from "../../ui/hooks.ts";
 import { Menu } from "../../ui/menu.tsx";
 import { MenuEntry } from "../../ui/menu-entry.tsx";
@@ -129,7 +130,7 @@ function SectionDialog({ section, onClose }: Closable & { readonly section: Side
           name="rooms"
           hint={t("section.hint")}
           initial={options.filter(({ value }) => section.roomIds.includes(Number(value)))}
-          find={async (text) => options.filter(({ label }) => folded(label).includes(folded(text)))}
+          find={async (text) => options.filter(({ label }) => nameIncludes(label, text))}
         />
         <Alert text={problem} />
         <PrimaryButton

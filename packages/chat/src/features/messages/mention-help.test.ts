@@ -56,3 +56,28 @@ test("in a large room everybody is suggested, and a refused @room is reported", 
   expect(await bob.call("checkMentions", { roomId, body })).toMatchObject(refused);
   expect((await ann.call("checkMentions", { roomId, body })).roomRefused).toBe(false);
 });
+
+test.each([
+  ["田中\u3000太郎", "田中太郎", true],
+  ["田中\u3000太郎", "太郎", true],
+  ["田中太郎", "田中\u3000太郎", true],
+  ["やまだ はなこ", "やまだはなこ", true],
+  ["マリー・キュリー", "マリーキュリー", true],
+  ["김 민준", "김민준", true],
+  ["Jörg Müller", "Mueller", true],
+  ["Jörg Müller", "joerg mue", true],
+  ["Joerg Mueller", "MU\u0308LLER", true],
+  ["Søren Ågård", "soeren aagaard", true],
+  ["田中\u3000太郎", "田中次郎", false],
+  ["Jo Muller", "Mueller", false],
+  ["Manuel", "Manul", false],
+  ["Al Bert", "Albert", false],
+])("%j is found by %j: %j", async (displayName, text, isFound) => {
+  const { ann, bob } = await team();
+  const roomId = await ann.room("plans", 1, "bob");
+  await bob.call("updateProfile", { displayName });
+  const { members } = await ann.call("suggestPeople", { roomId, text });
+  const { people } = await ann.call("listPeople", { text });
+  expect(names(members).includes("bob"), "for a mention").toBe(isFound);
+  expect(people.length > 0, "in the console").toBe(isFound);
+});

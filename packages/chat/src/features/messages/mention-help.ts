@@ -1,6 +1,6 @@
 // What a writer is told about mentions: whom they could name, and whom they have failed to reach.
 import { LIMITS } from "@parley/protocol";
-import { foldName, looseName, namedIn } from "@parley/protocol/text";
+import { foldName, looseSpellings, namedIn } from "@parley/protocol/text";
 import type { Feature } from "../../feature.ts";
 import { read } from "../../operation.ts";
 import { query } from "../../sql/database.ts";
@@ -30,13 +30,17 @@ function isMember(context: ReadContext, roomId: number, accountId: number): bool
   return (context.memberRow(roomId, accountId)?.role ?? 0) !== 0;
 }
 
-const wordsOf = (name: string) => ` ${looseName(name).replace(/[._-]/g, " ")}`;
+/** Each spelling, with a space before every word. */
+const spacedSpellings = (name: string) =>
+  looseSpellings(name).map((spelling) => ` ${spelling.replace(/[._-]/g, " ")}`);
 
 function matcherOf(text: string): (names: Names) => boolean {
-  const wanted = wordsOf(text);
+  const wanted = spacedSpellings(text);
+  const hasText = (name: string) => wanted.some((one) => name.includes(one));
+  const beginsText = (name: string) => wanted.some((one) => one.startsWith(name));
   return ([, username, displayName]) => {
-    const shown = wordsOf(displayName);
-    return shown.includes(wanted) || wanted.startsWith(shown) || wordsOf(username).includes(wanted);
+    const shown = spacedSpellings(displayName);
+    return shown.some(hasText) || shown.some(beginsText) || spacedSpellings(username).some(hasText);
   };
 }
 

@@ -6,10 +6,10 @@ import {
   saveUserGroup,
   type UserGroup,
 } from "@parley/client/browser";
+import { nameIncludes } from "@parley/protocol/text";
 import { useChat } from "../../../ui/chat-context.ts";
 import { confirm } from "../../../ui/confirm.tsx";
 import { Field } from "../../../ui/form.tsx";
-import { folded } from "../../../ui/format.ts";
 import { Menu } from "../../../ui/menu.tsx";
 import { PrimaryButton } from "../../../ui/parts.tsx";
 import { pickedIn } from "../../../ui/picker.tsx";
@@ -23,7 +23,7 @@ export function Groups({ run }: ScreenProps) {
   const hasProvider = Boolean(useEntrance()?.provider);
   const list = useRows(async ({ text }) => {
     const { groups } = await client.call("listUserGroups");
-    return [groups.filter(({ name }) => folded(`@${name}`).includes(folded(text.trim()))), ""];
+    return [groups.filter(({ name }) => nameIncludes(`@${name}`, text.trim())), ""];
   });
   const ask = useAsk(list.reload);
   const edit = (group?: UserGroup) =>

@@ -1,6 +1,7 @@
 // The fields for people and for rooms.
 
 import type { Account, Room } from "@parley/client/browser";
+import { nameIncludes } from "@parley/protocol/text";
 import { Face } from "../../../core/people/avatar.tsx";
 import { useChat } from "../../../ui/chat-context.ts";
 import { folded, personName, plainName } from "../../../ui/format.ts";
@@ -38,7 +39,7 @@ export function PeoplePicker({ initial = [], hasGroups = false, ...field }: Peop
   const find = async (text: string): Promise<Option[]> => {
     const { people } = await client.call("listPeople", { text, pageSize: FOUND_MAX });
     const { groups = [] } = hasGroups ? await client.call("listUserGroups") : {};
-    const named = groups.filter(({ name }) => folded(name).includes(folded(text)));
+    const named = groups.filter(({ name }) => nameIncludes(name, text));
     const isExact = ({ value }: Option) => Number(folded(value) === folded(text));
     return [
       ...named.map(({ name, memberCount: count }) => ({

@@ -5,6 +5,7 @@ import {
   ViewElementKind,
   type ViewOption,
 } from "@parley/client/browser";
+import { nameIncludes } from "@parley/protocol/text";
 import { useEffect, useId, useRef, useState } from "react";
 import { plainPattern, usePeopleNamed } from "../../../../core/people/find-people.ts";
 import {
@@ -14,7 +15,7 @@ import {
   useRooms,
   useShown,
 } from "../../../../ui/chat-context.ts";
-import { folded, personName, placeName } from "../../../../ui/format.ts";
+import { personName, placeName } from "../../../../ui/format.ts";
 import { useLoaded } from "../../../../ui/hooks.ts";
 import { Icon } from "../../../../ui/icon.tsx";
 import { Combobox, Listbox, useListbox } from "../../../../ui/listbox.tsx";
@@ -38,7 +39,7 @@ function useFind({ element: { kind, options, min }, askApp }: ElementProps) {
   const [{ rooms }, isGuest] = [useRooms(), useIsGuest()];
   const optionOf = (id: number, label: string, hint = "") => ({ value: String(id), label, hint });
   return async (text: string, signal: AbortSignal): Promise<ViewOption[] | undefined> => {
-    const isFound = ({ label }: ViewOption) => folded(label).includes(folded(text));
+    const isFound = ({ label }: ViewOption) => nameIncludes(label, text);
     if (kind === SELECT) return options.filter(isFound);
     if (kind === EXTERNAL)
       return text.length < Number(min) ? undefined : await askApp(text, signal);
