@@ -231,7 +231,7 @@ export class ParleyClient {
     return this.#core.cluster.view;
   }
 
-  /** Compare it with `PEOPLE_SINCE`. 0 = not connected yet, or an older node. See `onState`. */
+  /** 0 = not connected yet, or a node of 0.1.0. Prefer `supportFor`, which tells these apart. */
   get stateVersion(): number {
     return this.cluster?.stateVersion ?? 0;
   }

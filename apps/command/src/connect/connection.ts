@@ -1,6 +1,6 @@
 // A client that lives as long as one command.
 
-import { type ClientOptions, type ClientState, ParleyClient } from "@parley/client";
+import { type ClientOptions, type ClientState, ParleyClient, supportFor } from "@parley/client";
 import { OPERATIONS, ParleyError } from "@parley/protocol";
 import type { MessageName } from "@parley/protocol/json";
 import { type Print, replyPrinter, typed } from "../text/json.ts";
@@ -55,8 +55,10 @@ export const explainOldServer = onRefusal("UNKNOWN_OPERATION", () =>
 );
 
 /** For an option whose field an older server would skip without a word. */
-export function checkUpgraded(client: ParleyClient, stateVersion: number, option: string): void {
-  if (client.stateVersion >= stateVersion) return;
+export function checkUpgraded(client: ParleyClient, since: number, option: string): void {
+  const support = supportFor(client, since);
+  if (support === "supported") return;
+  if (support === "unknown") throw new Error("checkUpgraded needs a client that has connected");
   throw new ParleyError("NOT_YET_SUPPORTED", `Upgrade all servers before you use ${option}.`);
 }
 

@@ -100,7 +100,11 @@ function upgradeLines(status: StatusResponse): readonly string[] {
     who === ""
       ? `will be upgraded ${awaitsBackup ? "after a backup" : "shortly"}`
       : `will be upgraded once ${who} run${older.length === 1 ? "s" : ""} the newer Parley too`;
-  return [pc.yellow(`upgrading: the state has version ${stateVersion} of ${newest}; it ${wait}`)];
+  const unknown = older.filter((member) => member.stateVersion === 0);
+  return [
+    pc.yellow(`upgrading: the state has version ${stateVersion} of ${newest}; it ${wait}`),
+    ...unknown.map(({ id }) => `n${id} has not reported its version, and may be upgraded already`),
+  ];
 }
 
 const DIFFERS_MS = 60_000;

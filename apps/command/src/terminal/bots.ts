@@ -1,5 +1,5 @@
 // The terminal chat's side of bots: their slash commands, and what they say to the user alone.
-import { hiddenCommands, SINCE_0_3_0, typedCommand } from "@parley/client";
+import { hiddenCommands, SINCE_0_3_0, supportFor, typedCommand } from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import type { BotCommand, Ephemeral } from "@parley/protocol";
 import { linkLine } from "../connect/links.ts";
@@ -11,7 +11,7 @@ type Parts = Pick<ChatParts, "client" | "open">;
 
 /** Of the open room. There are none without a server, so that a slip is told at once. */
 export async function botCommands({ client, open }: Parts): Promise<readonly BotCommand[]> {
-  const canAsk = client.state.phase === "online" && client.stateVersion >= SINCE_0_3_0;
+  const canAsk = client.state.phase === "online" && supportFor(client, SINCE_0_3_0) === "supported";
   if (!canAsk || open.id === 0) return [];
   return (await client.call("listCommands", { roomId: open.id })).commands;
 }

@@ -10,6 +10,7 @@ import {
   type SentText,
   SINCE_0_3_0,
   type SubscriptionItem,
+  supportFor,
   TEXT_COMMANDS,
   Typists,
 } from "@parley/client";
@@ -235,7 +236,8 @@ export class Chat {
       await this.#parts.bell.account.load();
       await this.#incoming.loadBlocked().catch(() => {});
       if (!this.#options.isPlain) await this.people.loadAll(this.client);
-      const canList = !this.#options.isPlain && this.client.stateVersion >= SINCE_0_3_0;
+      const canList =
+        !this.#options.isPlain && supportFor(this.client, SINCE_0_3_0) === "supported";
       await greet(this.#parts, canList ? () => this.enter("/activity unread") : undefined);
       await this.#due.show();
     } catch (cause) {

@@ -1,4 +1,6 @@
 // Prints reminders as they come due, and scheduled messages that could not be sent.
+
+import { supportFor } from "@parley/client";
 import { SINCE_0_3_0 } from "@parley/protocol";
 import { laterLine } from "../text/later.ts";
 import type { ChatParts } from "./parts.ts";
@@ -19,7 +21,7 @@ export class DueItems {
   /** Shows what has not been shown yet, each once. Never rejects: /later has the list too. */
   async show(): Promise<void> {
     const { client, book, out, screen } = this.#parts;
-    if (client.stateVersion < SINCE_0_3_0) return;
+    if (supportFor(client, SINCE_0_3_0) !== "supported") return;
     const listed = await client.call("listLater", {}).catch(() => undefined);
     const due = listed?.items.filter(({ dueRevision }) => dueRevision > this.#shownUpTo) ?? [];
     if (due.length === 0) return;

@@ -6,6 +6,7 @@ import type { SubscriptionItem } from "../events/subscription.ts";
 import { platformClock } from "../platform.ts";
 import type { Clock } from "../ports.ts";
 import { completed } from "../releases/0.1.0/partial-cache.ts";
+import { supportFor } from "../state-version.ts";
 import { TIMING } from "../timing.ts";
 import type { EventFeed } from "../views/event-feed.ts";
 import { type Observable, ObservableValue } from "../views/observable.ts";
@@ -138,8 +139,8 @@ export class ChatSync implements EventFeed {
   }
 
   #canLoadFlags(): boolean {
-    const { state, stateVersion } = this.#client;
-    return state.phase === "online" && state.hasQuorum && stateVersion >= SINCE_0_5_0;
+    const { phase, hasQuorum } = this.#client.state;
+    return phase === "online" && hasQuorum && supportFor(this.#client, SINCE_0_5_0) === "supported";
   }
 
   /** If an exact message may be on display without its flag, the application has to reload. */

@@ -7,6 +7,7 @@ import {
   curlLineFor,
   listBots,
   newSecret,
+  supportFor,
   webhookPath,
 } from "@parley/client";
 import { pc } from "@parley/platform/colours";
@@ -209,7 +210,7 @@ const BOT_COMMANDS: Commands = {
       connected.print(
         reply,
         `You have adopted ${printable(bot.username)}. Its earlier tokens and request URL have ended, unless the owner gave them.`,
-        connected.client.stateVersion >= SINCE_0_5_0 &&
+        supportFor(connected.client, SINCE_0_5_0) === "supported" &&
           `So have all its webhooks and client secrets.`,
         "Replace them with `parley bot token`, or `parley bot update --request-url`.",
       );

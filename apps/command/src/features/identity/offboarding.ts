@@ -1,5 +1,5 @@
 // Says what stops with somebody who loses access, and keeps the webhooks that should go on (P13).
-import { SINCE_0_4_0 } from "@parley/client";
+import { knownSupportFor, SINCE_0_4_0 } from "@parley/client";
 import { type Account, type Credential, CredentialKind } from "@parley/protocol";
 import { type Connected, checkUpgraded, onRefusal } from "../../connect/connection.ts";
 import { signedIn } from "../../connect/kinds.ts";
@@ -58,7 +58,7 @@ async function preview(connected: Connected, username: string, keepsAll: boolean
 
 /** Empty on older servers, and for a caller whom the change itself is about to refuse. */
 export async function issuedBy({ client, call }: Connected, username: string): Promise<Issued> {
-  if (client.stateVersion < SINCE_0_4_0) return NOTHING;
+  if ((await knownSupportFor(client, SINCE_0_4_0)) === "unsupported") return NOTHING;
   return call("listCredentials", { username }).catch(onRefusal("PERMISSION_DENIED", () => NOTHING));
 }
 

@@ -1,6 +1,6 @@
 // Finding, creating, joining and leaving rooms, and one's own preferences for them.
 
-import { isClosed, SINCE_0_3_0 } from "@parley/client";
+import { isClosed, knownSupportFor, SINCE_0_3_0 } from "@parley/client";
 import { pc } from "@parley/platform/colours";
 import { LIMITS, type Room, RoomVisibility } from "@parley/protocol";
 import type { Caller } from "../../connect/connection.ts";
@@ -81,8 +81,8 @@ export const slashCommands = [
   slash("/rooms", "list your rooms and those you can join", async ({ client, out, book }) => {
     await book.reload(client);
     // Older servers know no closed conversations.
-    const isKnown = client.stateVersion >= SINCE_0_3_0;
-    const sidebar = isKnown ? (await client.call("getSidebar")).sidebar : undefined;
+    const hasSidebar = (await knownSupportFor(client, SINCE_0_3_0)) === "supported";
+    const sidebar = hasSidebar ? (await client.call("getSidebar")).sidebar : undefined;
     const own = book.rooms.filter((room) => !(sidebar && isClosed(room, sidebar)));
     if (book.rooms.length === 0) out.print("You haven't joined any rooms yet.");
     else out.print(...roomLines(own, (id) => book.unread(id)));

@@ -1,5 +1,5 @@
 // The field of the composer and the editor. Typing and sending work before its tools have loaded.
-import { LIMITS, SINCE_0_4_0 } from "@parley/client/browser";
+import { LIMITS, SINCE_0_5_0 } from "@parley/client/browser";
 import { isCodeOpen, isTooIntricate } from "@parley/protocol/text";
 import {
   type ClipboardEvent,
@@ -10,7 +10,7 @@ import {
   useRef,
   useState,
 } from "react";
-import { useClient } from "../../ui/chat-context.ts";
+import { useSupport } from "../../ui/chat-context.ts";
 import { useProblemText, useStore } from "../../ui/hooks.ts";
 import { isComposing, isPressed } from "../../ui/keyboard.ts";
 import { lazyPart } from "../../ui/lazy.tsx";
@@ -49,9 +49,7 @@ export function TextField(props: TextFieldProps) {
   const tools = useRef<FieldHandlers>(null);
   const isPlain = useStore(isFieldPlain);
   const Box = isPlain ? PlainBox : EditorBox;
-  const canBeExact = useClient(
-    ({ cluster, stateVersion }) => !cluster || stateVersion > SINCE_0_4_0,
-  );
+  const canBeExact = useSupport(SINCE_0_5_0) !== "unsupported";
   const notYet = useProblemText(box.value.exact && !canBeExact ? NOT_YET : undefined);
   const pasting = usePasting(props);
   const onKeyDown = (event: FieldKey) => {

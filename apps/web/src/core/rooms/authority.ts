@@ -3,7 +3,8 @@ import { useIsGuest, useSupport } from "../../ui/chat-context.ts";
 
 /** The room with the role that counts for managing it. A guest manages none, whatever its role. */
 export function useAuthority(room: Room): Room {
-  const [isGuest, isUpgraded] = [useIsGuest(), useSupport(SINCE_0_4_0) === "supported"];
+  const isGuest = useIsGuest();
+  const mayGuestsManage = useSupport(SINCE_0_4_0) === "unsupported";
   const role = RoomRole.ROOM_ROLE_MEMBER;
-  return isGuest && isUpgraded && room.role > role ? { ...room, role } : room;
+  return isGuest && !mayGuestsManage && room.role > role ? { ...room, role } : room;
 }

@@ -12,7 +12,7 @@ import { CopyButton } from "../../ui/copy-button.tsx";
 import { Choice, LinkField } from "../../ui/form.tsx";
 import { DAY_MS, momentName, personName } from "../../ui/format.ts";
 import { useLoaded } from "../../ui/hooks.ts";
-import { Alert, PrimaryButton, QuietButton } from "../../ui/parts.tsx";
+import { Alert, PrimaryButton, QuietButton, Status } from "../../ui/parts.tsx";
 import { useRefresh } from "../../ui/refresh.ts";
 import type { RoomPartProps } from "./room-panel.tsx";
 import { t } from "./texts.ts";
@@ -39,7 +39,8 @@ export function InviteLinks({ room: { id: roomId, visibility }, run }: RoomPartP
   const [ttlMs, setTtlMs] = useState(7 * DAY_MS);
   const [link, setLink] = useState("");
   const [chosen, setChosen] = useState<"member" | "guest">();
-  const hasRoles = useSupport(SINCE_0_4_0) === "supported";
+  const support = useSupport(SINCE_0_4_0);
+  const hasRoles = support === "supported";
   const proposed = visibility === RoomVisibility.ROOM_VISIBILITY_PUBLIC ? "member" : "guest";
   const role = hasRoles ? (chosen ?? proposed) : "member";
   const load = () => client.call("listInvites", { roomId });
@@ -59,6 +60,7 @@ export function InviteLinks({ room: { id: roomId, visibility }, run }: RoomPartP
   const revoke = async (inviteId: number) =>
     (await confirm(revoking())) &&
     run(() => client.call("revokeInvite", { inviteId }).then(reload), t("links.revoked"));
+  if (support === "unknown") return <Status className="empty" text={t("app.loading")} />;
   return (
     <>
       <p className="soft">{t("links.what")}</p>

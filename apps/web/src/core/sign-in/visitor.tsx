@@ -3,6 +3,7 @@ import {
   type CallResult,
   ParleyClient,
   SINCE_0_3_0,
+  supportFor,
   webSocketTransport,
 } from "@parley/client/browser";
 import { type PropsWithChildren, useEffect, useEffectEvent, useState } from "react";
@@ -44,7 +45,7 @@ export function useVisitor(invite = "", passwordSecret?: string) {
   useEffect(() => {
     if (client === undefined || !lacksEntrance) return;
     const check = (): void => {
-      if (client.stateVersion >= SINCE_0_3_0) askAgain();
+      if (supportFor(client, SINCE_0_3_0) === "supported") askAgain();
     };
     check();
     return client.onState(check);

@@ -18,7 +18,7 @@ import { useChat, useSupport } from "../../ui/chat-context.ts";
 import { Choice, Field, Form, Switch } from "../../ui/form.tsx";
 import { bytesOf, clockTime } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
-import { Alert, Button } from "../../ui/parts.tsx";
+import { Alert, Button, Status } from "../../ui/parts.tsx";
 import { Unsaved, useTyped } from "../../ui/typed.tsx";
 import { chooseNotify, notifyChoice, notifySettings } from "./notify-choice.ts";
 import { PauseChoice } from "./pause.tsx";
@@ -51,13 +51,15 @@ export function AccountSettings({ run }: SettingProps) {
   const own = notificationsOf(chat);
   const settings = useStore(own);
   const choice = useSyncExternalStore(notifySettings.subscribe, notifyChoice);
-  const isShared = useSupport(SINCE_0_3_0) === "supported";
+  const support = useSupport(SINCE_0_3_0);
+  const isShared = support === "supported";
   const hasQuietDays = useSupport(SINCE_0_4_0) === "supported";
   const change: PartProps["change"] = (fields, done) =>
     run(() => chat.client.call("setNotifications", fields).then(() => own.load()), done);
   // With older servers, a browser has only its own two levels.
   const choose = (level: NotificationLevel) =>
     isShared ? change({ level }) : chooseNotify(level === LEVELS.all ? "all" : "mentions");
+  if (support === "unknown") return <Status className="empty" text={t("app.loading")} />;
   return (
     <section>
       {isShared && <h3>{t("settings.everywhere")}</h3>}

@@ -1,7 +1,7 @@
 // Pausing notifications, and being away. Both hold on all devices, and others see them. While a
 // server of 0.3.0 is in the cluster, a pause holds only in this browser.
 
-import { SINCE_0_4_0 } from "@parley/client/browser";
+import { knownSupportFor, SINCE_0_4_0 } from "@parley/client/browser";
 import { serverNowMs, useChat, useOwnAccount, useSupport } from "../../ui/chat-context.ts";
 import { Choice } from "../../ui/form.tsx";
 import { isDate, momentName } from "../../ui/format.ts";
@@ -24,17 +24,18 @@ const pauseTexts = () =>
 
 function usePause() {
   const chat = useChat();
-  const isShared = useSupport(SINCE_0_4_0) === "supported";
   const { pausedUntilMs = 0 } = useStore(notificationsOf(chat));
   const nowMs = serverNowMs(chat);
   useRenderAfter(pausedUntilMs - nowMs);
   const untilMs = Math.max(useStore(quietUntil), pausedUntilMs > nowMs ? pausedUntilMs : 0);
   /** Undefined resumes. */
-  const choose = (choice?: Quiet) => {
-    keepQuiet(isShared ? undefined : choice);
+  const pause = async (choice?: Quiet) => {
     const request = { pausedUntilMs: choice ? quietEndMs(choice, serverNowMs(chat)) : 0 };
-    if (isShared) chat.client.call("setNotifications", request).catch(toastProblem);
+    const isShared = (await knownSupportFor(chat.client, SINCE_0_4_0)) === "supported";
+    keepQuiet(isShared ? undefined : choice);
+    if (isShared) await chat.client.call("setNotifications", request);
   };
+  const choose = (choice?: Quiet) => void pause(choice).catch(toastProblem);
   const when = untilMs > 0 && isDate(untilMs) ? momentName(untilMs, nowMs) : "";
   return { isPaused: untilMs > 0, when, choose };
 }

@@ -1,7 +1,13 @@
 // Keeps this browser's push subscription, and the servers' copy of it, in line with the settings.
 // A browser has one subscription for all nodes' addresses. The address that was shown last has it.
 
-import { Consistency, type Notify, ParleyError, PEOPLE_SINCE } from "@parley/client/browser";
+import {
+  Consistency,
+  type Notify,
+  ParleyError,
+  PEOPLE_SINCE,
+  supportFor,
+} from "@parley/client/browser";
 import type { Chat } from "../../chat/chat.ts";
 import { read, write } from "../../chat/local-storage.ts";
 import { Store } from "../../chat/store.ts";
@@ -90,7 +96,7 @@ export function keepPushing(chat: Chat): () => void {
   let connection = "";
   const stopState = client.onState(({ phase, hasQuorum, account }) => {
     const before = connection;
-    connection = [phase, hasQuorum, account?.id, client.stateVersion].join();
+    connection = [phase, hasQuorum, account?.id, supportFor(client, PEOPLE_SINCE)].join();
     if (connection !== before) updateIfDue();
   });
   const stopResets = chat.sync.onReset(update);
@@ -133,8 +139,9 @@ async function reconcile(chat: Chat, browser: PushManager): Promise<PushState> {
   let own = pushChoice() === undefined ? null : await browser.getSubscription();
   // Turning off works without the servers.
   if (!isWanted) await own?.unsubscribe();
-  if (client.account === undefined) return "unknown";
-  if (client.stateVersion < PEOPLE_SINCE) return "unavailable";
+  const support = supportFor(client, PEOPLE_SINCE);
+  if (client.account === undefined || support === "unknown") return "unknown";
+  if (support === "unsupported") return "unavailable";
   // Another tab may have subscribed through another node a moment ago.
   const fresh = own || isWanted ? { consistency: Consistency.CONSISTENCY_LINEARIZABLE } : {};
   const siblingId = latestId(chat).get();

@@ -29,7 +29,9 @@ export function RoomLevels({ room }: { readonly room: Room }) {
   const chat = useChat();
   const id = useId();
   const settings = useStore(notificationsOf(chat));
-  const hasLevels = useSupport(SINCE_0_3_0) === "supported";
+  const support = useSupport(SINCE_0_3_0);
+  if (support === "unknown") return null;
+  const hasLevels = support === "supported";
   const wantsAll = notifyChoice() === "all";
   // Every direct message is personal, so the two loud levels are one there.
   const shown = (level: NotificationLevel) =>

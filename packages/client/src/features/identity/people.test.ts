@@ -101,3 +101,22 @@ test("lookups wait for the room's members, and the rest share one request", asyn
   expect(asked.slice(0, 2)).toEqual([{ roomId: 7 }, { accountIds: [2, 3] }]);
   expect(asked.slice(3)).toEqual([{ accountIds: [204] }]);
 });
+
+test.each([
+  [SINCE_0_3_0, ["getPeople"]],
+  [SINCE_0_3_0 - 1, ["getPeople", "getAccount"]],
+])("a lookup before the first connection to version %i asks %j", async (version, expected) => {
+  const asked: string[] = [];
+  const account = { id: 1, displayName: "Ann" };
+  const client = {
+    stateVersion: 0,
+    async call(name: string) {
+      asked.push(name);
+      client.stateVersion = version;
+      if (name === "getPeople" && version < SINCE_0_3_0) throw new Error("unknown operation");
+      return { account, accounts: [account] };
+    },
+  };
+  expect(await new People(client as unknown as ParleyClient).lookUp(1)).toBe("Ann");
+  expect(asked).toEqual(expected);
+});

@@ -2,6 +2,7 @@
 import { type Account, type Event, LIMITS, type Message, SINCE_0_3_0 } from "@parley/protocol";
 import type { ParleyClient } from "../../client.ts";
 import { setNewest } from "../../set-newest.ts";
+import { supportFor } from "../../state-version.ts";
 import { View } from "../../views/observable.ts";
 
 /** Beyond these, the oldest are forgotten. */
@@ -139,8 +140,12 @@ export class People extends View {
 
   async #accounts(accountIds: number[]): Promise<readonly (Account | undefined)[]> {
     const client = this.#client;
-    if (client.stateVersion >= SINCE_0_3_0) {
-      return (await client.call("getPeople", { accountIds }, LOOKUP)).accounts;
+    if (!this.#isOldCluster()) {
+      try {
+        return (await client.call("getPeople", { accountIds }, LOOKUP)).accounts;
+      } catch (cause) {
+        if (!this.#isOldCluster()) throw cause;
+      }
     }
     const one = (accountId: number) => client.call("getAccount", { accountId }, LOOKUP);
     return Promise.all(accountIds.map(async (id) => (await one(id).catch(() => {}))?.account));
@@ -149,12 +154,21 @@ export class People extends View {
   /** GetPeople has none for somebody who only visits a public room. */
   async #membersOf(roomId: number): Promise<readonly Account[]> {
     const client = this.#client;
-    if (client.stateVersion >= SINCE_0_3_0) {
-      const { members } = await client.call("getPeople", { roomId });
-      if (members.length > 0) return members;
+    if (!this.#isOldCluster()) {
+      try {
+        const { members } = await client.call("getPeople", { roomId });
+        if (members.length > 0) return members;
+      } catch (cause) {
+        if (!this.#isOldCluster()) throw cause;
+      }
     }
     const { members } = await client.call("listMembers", { roomId, pageSize: LIMITS.peopleMax });
     return members.flatMap(({ account }) => account ?? []);
+  }
+
+  /** A request may be made before the first connection, so its failure asks this again. */
+  #isOldCluster(): boolean {
+    return supportFor(this.#client, SINCE_0_3_0) === "unsupported";
   }
 
   #show(members: readonly Account[]): void {

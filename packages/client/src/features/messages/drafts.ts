@@ -12,6 +12,7 @@ import {
 import type { ParleyClient } from "../../client.ts";
 import { platformClock } from "../../platform.ts";
 import type { Clock, Timer } from "../../ports.ts";
+import { supportFor } from "../../state-version.ts";
 import type { EventFeed } from "../../views/event-feed.ts";
 import { View } from "../../views/observable.ts";
 import { areSameFiles, isSameText, mergedFiles, mergedText } from "./draft-merge.ts";
@@ -119,7 +120,7 @@ export class DraftSync extends View {
   }
 
   async #exchange(): Promise<void> {
-    if (this.#isClosed || this.#client.stateVersion < SINCE_0_4_0) return;
+    if (this.#isClosed || supportFor(this.#client, SINCE_0_4_0) !== "supported") return;
     if (this.#mustLoad) await this.#load();
     for (const place of this.#store.places()) await this.#saveAt(place);
   }
@@ -150,7 +151,7 @@ export class DraftSync extends View {
   /** What the servers can take of it, unless they have that already. */
   #unsaved(place: DraftPlace): DraftContent | undefined {
     const mine = this.#own(place);
-    const isUpgraded = this.#client.stateVersion >= SINCE_0_5_0;
+    const isUpgraded = supportFor(this.#client, SINCE_0_5_0) === "supported";
     const base = this.#store.baseOf(place) ?? NO_DRAFT;
     const files = filesOf(isUpgraded ? mine : base).slice(0, LIMITS.unsentFilesPerAccountMax);
     const moreOnDevice = isUpgraded ? this.#deviceWithMoreFiles(place, mine) : undefined;

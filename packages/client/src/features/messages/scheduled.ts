@@ -1,6 +1,7 @@
 // Reminders and scheduled messages.
 import { type Event, type LaterItem, SINCE_0_3_0 } from "@parley/protocol";
 import type { ParleyClient } from "../../client.ts";
+import { supportFor } from "../../state-version.ts";
 import type { EventFeed } from "../../views/event-feed.ts";
 import { type Observable, View } from "../../views/observable.ts";
 import { Listeners } from "../../waiting.ts";
@@ -60,7 +61,7 @@ export class LaterList extends View implements Observable<readonly LaterItem[] |
   /** One read at a time, however many events there are. */
   async #load(): Promise<void> {
     if (this.#isLoading || !this.#isOutdated || this.#feed.isReloading) return;
-    if (this.#client.stateVersion < SINCE_0_3_0) return;
+    if (supportFor(this.#client, SINCE_0_3_0) !== "supported") return;
     [this.#isLoading, this.#isOutdated] = [true, false];
     const listed = await this.#client.call("listLater", {}).catch(() => undefined);
     this.#isLoading = false;

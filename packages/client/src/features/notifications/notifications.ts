@@ -14,6 +14,7 @@ import {
   whyTold,
 } from "@parley/protocol";
 import type { ParleyClient } from "../../client.ts";
+import { supportFor } from "../../state-version.ts";
 import { ObservableValue } from "../../views/observable.ts";
 import { followedThread } from "../messages/threads.ts";
 
@@ -39,7 +40,7 @@ export class OwnNotifications extends ObservableValue<NotificationSettings> {
   }
 
   load(): Promise<void> {
-    this.#mustRetry = this.#client.stateVersion < SINCE_0_3_0;
+    this.#mustRetry = supportFor(this.#client, SINCE_0_3_0) !== "supported";
     if (this.#mustRetry) return this.loaded;
     this.loaded = this.#client.call("getNotifications", {}).then(
       ({ settings, revision, stale }) => {

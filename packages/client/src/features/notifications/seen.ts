@@ -1,6 +1,7 @@
 // The single messages that an account has marked as seen, ahead of its read positions.
 import { type Event, LIMITS, type Room, type SeenMessage, SINCE_0_4_0 } from "@parley/protocol";
 import type { ParleyClient } from "../../client.ts";
+import { supportFor } from "../../state-version.ts";
 import type { EventFeed } from "../../views/event-feed.ts";
 import { ObservableValue } from "../../views/observable.ts";
 
@@ -37,9 +38,9 @@ export class SeenMessages extends ObservableValue<readonly SeenMessage[]> {
     load();
   }
 
-  /** Whether all servers know such marks. */
+  /** Whether all servers know such marks. Also false while that is unknown; see `supportFor`. */
   get isSupported(): boolean {
-    return this.#client.stateVersion >= SINCE_0_4_0;
+    return supportFor(this.#client, SINCE_0_4_0) === "supported";
   }
 
   has(roomId: number, seq: number): boolean {

@@ -2,6 +2,7 @@
 import { type Event, LIMITS, type RoomEvent, SINCE_0_3_0 } from "@parley/protocol";
 import type { ParleyClient } from "../../client.ts";
 import { setNewest } from "../../set-newest.ts";
+import { supportFor } from "../../state-version.ts";
 import type { EventFeed } from "../../views/event-feed.ts";
 import { type Observable, View } from "../../views/observable.ts";
 
@@ -36,7 +37,8 @@ export class RoomEvents extends View implements Observable<number> {
       }),
       feed.onReset(() => this.#outdate(() => true)),
       client.onState(() => {
-        if (client.stateVersion >= SINCE_0_3_0) this.#outdate(({ isWaiting }) => isWaiting);
+        if (supportFor(client, SINCE_0_3_0) === "supported")
+          this.#outdate(({ isWaiting }) => isWaiting);
       }),
     );
   }
@@ -56,7 +58,7 @@ export class RoomEvents extends View implements Observable<number> {
       const fresh = { events: [], isOutdated: true, isLoading: false, isWaiting: false };
       const page = this.#pages.get(key) ?? { ...fresh, roomId, fromSeq: start };
       setNewest(this.#pages, key, page, PAGES_MAX);
-      if (this.#client.stateVersion < SINCE_0_3_0) page.isWaiting = true;
+      if (supportFor(this.#client, SINCE_0_3_0) !== "supported") page.isWaiting = true;
       else if (page.isOutdated && !page.isLoading) void this.#load(page);
     }
   }

@@ -1,6 +1,7 @@
 // How the account has arranged its list of rooms, and when each room last had a message.
 import { type Room, SINCE_0_3_0, type Sidebar, withDefaults } from "@parley/protocol";
 import type { ParleyClient } from "../../client.ts";
+import { supportFor } from "../../state-version.ts";
 import type { EventFeed } from "../../views/event-feed.ts";
 import { ObservableValue } from "../../views/observable.ts";
 import { unreadOf } from "../messages/unread.ts";
@@ -48,7 +49,7 @@ export class OwnSidebar extends ObservableValue<Arrangement> {
   }
 
   async #load(client: ParleyClient, feed: EventFeed): Promise<void> {
-    if (feed.isReloading || client.stateVersion < SINCE_0_3_0) return;
+    if (feed.isReloading || supportFor(client, SINCE_0_3_0) !== "supported") return;
     this.#hasAsked = true;
     const answer = await client.call("getSidebar", { withNewest: true }).catch(() => undefined);
     if (answer === undefined || answer.stale) this.#hasAsked = false;

@@ -1,5 +1,5 @@
 // Where an invitation or a password reset link leads.
-import { type Invitation, SINCE_0_4_0 } from "@parley/client/browser";
+import { type Invitation, SINCE_0_4_0, supportFor } from "@parley/client/browser";
 import type { SavedSignIn } from "../../../chat/local-storage.ts";
 import { formatList } from "../../../text/locale.ts";
 import { Field, PasswordField, type Submit } from "../../../ui/form.tsx";
@@ -17,7 +17,8 @@ interface PasswordPageProps extends Closable {
 
 export function PasswordPage({ secret, onSignedIn, onClose }: PasswordPageProps) {
   const { client, registration } = useVisitor(undefined, secret);
-  const takesEmail = registration?.entrance?.mail && client && client.stateVersion >= SINCE_0_4_0;
+  const takesEmail =
+    registration?.entrance?.mail && client && supportFor(client, SINCE_0_4_0) === "supported";
   const { run, isBusy, problem } = useAction();
   const { signIn, secondStep } = usePasswordSignIn((saved) => {
     onSignedIn(saved);

@@ -129,13 +129,11 @@ export function Console() {
   const isAdmin = useAdministers();
   const isKnown = useClient(({ account }) => account !== undefined);
   const isUpgraded = useSupport(SINCE_0_3_0) !== "unsupported";
-  const [isOwner, isNewest] = [
-    useOwnAccount(({ owner }) => owner),
-    useSupport(SINCE_0_4_0) === "supported",
-  ];
+  const isOwner = useOwnAccount(({ owner }) => owner);
+  const hasImport = useSupport(SINCE_0_4_0) !== "unsupported";
   // Servers of 0.2.0 have only the choice of who can sign up.
   const known = SCREENS.filter(({ name }) => isUpgraded || name === "sign-in");
-  const screens = known.filter(({ name }) => name !== "import" || (isOwner && isNewest));
+  const screens = known.filter(({ name }) => name !== "import" || (isOwner && hasImport));
   const [asked = "", id] = useRoute().screen?.split("/") ?? [];
   const { name: open, View, help } = screens.find(({ name }) => name === asked) ?? screens[0] ?? {};
   return (

@@ -4,6 +4,7 @@ import {
   type Account,
   type Credential,
   CredentialKind,
+  knownSupportFor,
   type ParleyClient,
   SINCE_0_4_0,
 } from "@parley/client/browser";
@@ -28,7 +29,8 @@ export interface Issued {
 
 /** Older servers don't know who has issued what. */
 export async function issuedBy(client: ParleyClient, { username }: Account): Promise<Issued> {
-  if (client.stateVersion < SINCE_0_4_0) return { issued: [], invited: [] };
+  if ((await knownSupportFor(client, SINCE_0_4_0)) === "unsupported")
+    return { issued: [], invited: [] };
   return client.call("listCredentials", { username });
 }
 

@@ -1,6 +1,6 @@
 // The team's settings, kept current.
 
-import { ObservableValue, SINCE_0_3_0, type Team } from "@parley/client/browser";
+import { ObservableValue, SINCE_0_3_0, supportFor, type Team } from "@parley/client/browser";
 import type { Chat } from "../../../chat/chat.ts";
 import { keepLoading } from "../../../chat/network.ts";
 import { perChat } from "../../../chat/per-chat.ts";
@@ -19,7 +19,7 @@ class OwnTeam extends ObservableValue<Team | undefined> {
       this.#stopLoading = keepLoading(async () => {
         await client.online();
         // Older servers have no settings, and the first change comes as an event.
-        if (client.stateVersion < SINCE_0_3_0) return;
+        if (supportFor(client, SINCE_0_3_0) === "unsupported") return;
         const { team, revision, ...answer } = await client.call("getTeam");
         if (answer.hasBots) hasBots.set(true);
         this.#take(team, revision);

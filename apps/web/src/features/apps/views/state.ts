@@ -1,5 +1,11 @@
 // The apps that the user can open, and the modals that are open for them.
-import { type AppView, type ListedApp, ObservableValue, SINCE_0_4_0 } from "@parley/client/browser";
+import {
+  type AppView,
+  type ListedApp,
+  ObservableValue,
+  SINCE_0_4_0,
+  supportFor,
+} from "@parley/client/browser";
 import type { Chat } from "../../../chat/chat.ts";
 import { perChat } from "../../../chat/per-chat.ts";
 import { hasBots } from "../../../chat/team.ts";
@@ -47,7 +53,7 @@ class Apps extends ObservableValue<Listed> {
   async #load(): Promise<void> {
     const { client, sync } = this.#chat;
     const mayLoad =
-      hasBots.getSnapshot() && client.stateVersion >= SINCE_0_4_0 && !sync.isReloading;
+      hasBots.getSnapshot() && supportFor(client, SINCE_0_4_0) === "supported" && !sync.isReloading;
     if (this.#isLoading || !this.#isOutdated || !mayLoad) return;
     [this.#isLoading, this.#isOutdated] = [true, false];
     const listed = await client.call("listApps", {}).catch(() => undefined);

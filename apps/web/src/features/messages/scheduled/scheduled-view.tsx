@@ -13,8 +13,9 @@ import { t } from "./texts.ts";
 
 export function LaterView() {
   const open = useOpenDialog();
-  const hasLater = useSupport(SINCE_0_3_0) === "supported";
-  const items = useLater() ?? (hasLater ? undefined : []);
+  const support = useSupport(SINCE_0_3_0);
+  const hasLater = support === "supported";
+  const items = useLater() ?? (support === "unsupported" ? [] : undefined);
   const [drafts, saved] = [useDrafts(), useSavedList()];
   const waiting = items?.filter((item) => !isDue(item)) ?? [];
   const lists = [items, drafts, saved.messages];
