@@ -165,7 +165,7 @@ try {
   await ada.getByText("Tea for everybody").waitFor();
   await actOn(ada.locator(".message", { hasText: "Tea" }), "React with ❤️");
   await ada.getByRole("button", { name: "❤️, 1" }).waitFor();
-  await actOn(ben.locator(".message", { hasText: "Clear sky" }), "Reply");
+  await actOn(ben.locator(".message", { hasText: "Clear sky" }), "Quote");
   await say(ben, "Cleo, could you take the spare battery?");
   await cleo.getByText("spare battery").waitFor();
   await ada.getByText("spare battery").waitFor();

@@ -8,7 +8,7 @@ import { hasNoViolations, isReadable } from "../chromium.ts";
 import { stageForFile } from "../stage.ts";
 import { composer } from "../steps/composer.ts";
 import { actOn } from "../steps/messages.ts";
-import { confirming, openAccount } from "../steps/shell.ts";
+import { confirming } from "../steps/shell.ts";
 import {
   choose,
   chooseLarge,
@@ -135,12 +135,6 @@ describe("files", () => {
       .poll(() => page.evaluate(() => document.activeElement?.getAttribute("aria-label")))
       .toBe("Show photo.png");
     expect((await saved(page, "photo.png")).equals(photo)).toBe(true);
-    await openAccount(flo.page);
-    await flo.page
-      .getByText(/Your files use [\d.]+ MB of 2 GB/)
-      .locator(".meter > span")
-      .waitFor();
-    await flo.page.keyboard.press("Escape");
   });
 
   test("what is dropped and pasted is taken; what was chosen can be left out; a message may be files alone", async () => {

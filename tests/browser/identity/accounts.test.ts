@@ -106,7 +106,7 @@ describe("names", () => {
     await say(page, "\u202Egnp.exe");
     const turned = page.locator(".message", { hasText: "gnp.exe" });
     await delivered(page, "gnp.exe");
-    await actOn(turned, "Reply");
+    await actOn(turned, "Quote");
     await composer(page).fill("after");
     await composer(page).press("Enter");
     await delivered(page, "after");
@@ -142,7 +142,7 @@ describe("blocking", () => {
     ]);
     await say(bill.page, "what a nuisance I am");
     await nuisance(tess.page).waitFor();
-    await actOn(tess.page.locator(".message", { has: nuisance(tess.page) }), "Reply");
+    await actOn(tess.page.locator(".message", { has: nuisance(tess.page) }), "Quote");
     await say(tess.page, "you are");
     await actOn(tess.page.locator(".message", { has: nuisance(tess.page) }), "Save for later");
     const other = await tess.tab(tess.page.url());

@@ -295,7 +295,7 @@ describe("the composer", () => {
       return finish;
     };
     await say(page, "plans?");
-    await actOn(page.locator(".message"), "Reply");
+    await actOn(page.locator(".message"), "Quote");
     let finish = await sendAndLeave("away");
     await field.fill("away too");
     await finish();
@@ -547,7 +547,7 @@ describe("mentions and drafts", () => {
   test("a draft with its file and reply target is one in two tabs, and after a reload", async () => {
     const { person, page, last, holds } = await writer("wenke");
     await say(page, "which flour?");
-    await actOn(page.locator(".message"), "Reply");
+    await actOn(page.locator(".message"), "Quote");
     const other = await person.tab(page.url());
     await other.getByText("Replying to wenke: which flour?").waitFor();
     await composer(page).fill("rye");

@@ -525,7 +525,7 @@ describe("threads", () => {
     await hasNoViolations(theo.page);
     await theo.page.setViewportSize({ width: 1200, height: 760 });
     await panel(theo.page).getByRole("button", { name: "Close thread" }).click();
-    await actOn(inRoom(theo.page, "lunch?"), "Reply");
+    await actOn(inRoom(theo.page, "lunch?"), "Quote");
     await say(theo.page, "something of mine");
     await openThreadOf(theo.page, "something of mine");
     // The quoted message is in the room, not in this thread.

@@ -61,7 +61,7 @@ describe("for later", () => {
     const devtools = await leif.context.newCDPSession(page);
     await devtools.send("Emulation.setTimezoneOverride", { timezoneId: "Europe/Berlin" });
     await page.reload();
-    await actOn(message(page, "Who has the plan?"), "Reply");
+    await actOn(message(page, "Who has the plan?"), "Quote");
     const file = { name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from("the plan") };
     await page.locator(".composer input[type=file]").setInputFiles(file);
     await stage.client("lorna");

@@ -174,7 +174,7 @@ describe("writing", () => {
     await delivered(page, "the glaze");
     await runa.createRoom("drying rack");
     await to("kiln");
-    await actOn(page.locator(".message"), "Reply");
+    await actOn(page.locator(".message"), "Quote");
     await composer(page).fill("is blue");
     await to("drying rack");
     await to("kiln");

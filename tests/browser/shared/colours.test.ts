@@ -147,7 +147,7 @@ describe("colours", () => {
     await row(page, "an answer").locator("a.time").click();
     await page.locator(".message.target").waitFor();
     await isReadable(page, "the message of the address");
-    await actOn(row(page, "an answer"), "Reply");
+    await actOn(row(page, "an answer"), "Quote");
     await page.getByText("Replying to otto").waitFor();
     await composer(page).pressSequentially("@o");
     await page.getByRole("option", { name: "otto" }).waitFor();
@@ -269,7 +269,8 @@ describe("colours", () => {
     await dialog.getByRole("button", { name: "Create link" }).click();
     await dialog.getByLabel("Invite link", { exact: true }).waitFor();
     await look("the members");
-    await page.getByRole("button", { name: "Keyboard shortcuts" }).click();
+    await page.getByRole("button", { name: "Help", exact: true }).click();
+    await page.getByRole("menuitem", { name: "Keyboard shortcuts" }).click();
     await look("the keys");
     await page.getByRole("button", { name: "Emoji", exact: true }).click();
     await dialog.getByRole("gridcell").first().waitFor();

@@ -356,7 +356,7 @@ describe("rendering errors", () => {
     await page.getByText("first", { exact: true }).waitFor();
     expect(await bodies(page)).toEqual(["first", "second"]);
 
-    await reloadBroken(page, "Keyboard shortcuts");
+    await reloadBroken(page, "Help");
     await page.getByRole("navigation").getByText("belfry").waitFor();
     await hasNoViolations(page, "a room that can't be shown");
     await page.getByRole("button", { name: "All rooms" }).click();
@@ -373,7 +373,8 @@ describe("rendering errors", () => {
 
     await setBroken(page, "New line");
     told.length = 0;
-    await page.getByRole("button", { name: "Keyboard shortcuts" }).click();
+    await page.getByRole("button", { name: "Help", exact: true }).click();
+    await page.getByRole("menuitem", { name: "Keyboard shortcuts" }).click();
     await page.getByRole("dialog", { name: "Something went wrong" }).waitFor();
     await hasNoViolations(page, "a dialog that can't be shown");
     await tryAgain(page);

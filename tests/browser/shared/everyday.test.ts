@@ -39,7 +39,7 @@ describe("every day", () => {
     await page.getByRole("dialog").getByText("first").click();
     await page.locator(".message.target", { hasText: "first" }).waitFor();
     await page.keyboard.press("Escape");
-    await actOn(page.locator(".message"), "Reply");
+    await actOn(page.locator(".message"), "Quote");
     await say(page, "an answer");
     await delivered(page, "an answer");
     await expect.poll(() => page.locator(".message .quote").textContent()).toContain("first");

@@ -102,7 +102,7 @@ describe("by keyboard alone", () => {
       await message
         .getByRole("button", { name: "Message actions" })
         .evaluate((button: HTMLElement, how) => button[how](), way);
-      await message.getByRole("button", { name: "Reply" }).waitFor();
+      await message.getByRole("button", { name: "Thread" }).waitFor();
       await expect.poll(() => focused(page)).toContain(text);
     }
     await tabTo(page, "Messages in quay", "Shift+Tab");
@@ -113,7 +113,9 @@ describe("by keyboard alone", () => {
     await tabTo(page, "React with 🎉");
     await keyboard.press("Enter");
     await page.getByRole("button", { name: "🎉, 1" }).waitFor();
-    await tabTo(page, "Reply");
+    await tabTo(page, "More actions");
+    await keyboard.press("Enter");
+    await expect.poll(() => focused(page)).toMatch(/^Quote/);
     await keyboard.press("Enter");
     await until(async () => (await focused(page)).startsWith("Message #"), "the composer again");
     await keyboard.type("an answer");
@@ -165,7 +167,6 @@ describe("by keyboard alone", () => {
       ["Connected", "Cluster status"],
       ["Account", /./],
       ["Pins", /./],
-      ["Keyboard shortcuts", "Keyboard"],
     ] as const) {
       await tabTo(page, opener);
       const before = await focused(page);

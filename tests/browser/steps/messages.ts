@@ -1,6 +1,6 @@
 import type { Locator, Page } from "playwright-core";
 
-/** Does an action such as "Reply". No row may arrive meanwhile: it would move this one. */
+/** Does an action such as "Quote". No row may arrive meanwhile: it would move this one. */
 export async function actOn(
   message: Locator,
   name: string,

@@ -128,7 +128,10 @@ export async function views(
       .first()
       .waitFor();
   });
-  await inDialog("keys", () => page.getByRole("button", { name: said("room.shortcuts") }).click());
+  await inDialog("keys", async () => {
+    await page.getByRole("button", { name: said("app.help"), exact: true }).click();
+    await page.getByRole("menuitem", { name: said("keys.title") }).click();
+  });
   await inDialog("emoji", async () => {
     await page
       .locator(".composer")
@@ -140,7 +143,7 @@ export async function views(
   const act = (key: TextKey) => actOn(message, said(key));
   await message.hover();
   await look("what can be done with a message");
-  await act("message.reply");
+  await act("message.quote");
   await look("a reply");
   await page.getByRole("button", { name: said("app.cancel") }).click();
   await act("message.edit");

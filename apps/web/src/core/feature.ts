@@ -71,6 +71,8 @@ export interface Entries {
   underMessages: Part<ListPlace>;
   /** Where a room's list begins. `beforeSeq` is its first message, or the one still to come. */
   beforeMessages: Part<{ room: Room; beforeSeq: number }>;
+  /** Under a date in a list. `beforeSeq` is the first message of that day. */
+  afterDay: Part<{ beforeSeq: number }>;
   /** They apply while the focus is in the list. */
   listShortcuts: Shortcut;
   /** The menu of a date in a room's list. Each draws a `MenuEntry`. `atMs` lies in that day. */

@@ -36,7 +36,6 @@ export function MessageActions({ message, acts }: ActionProps) {
         button("react", t("message.reactOther"), (event) =>
           acts.open("emoji", message, event.currentTarget),
         )}
-      {acts.isMember && button("reply", t("message.reply"), () => acts.reply(message))}
       {tools.map(({ icon, label, run }) => button(icon, label(), () => run(message)))}
       {button("more", t("message.more"), (event) =>
         acts.open("menu", message, event.currentTarget),

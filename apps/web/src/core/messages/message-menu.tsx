@@ -24,7 +24,7 @@ interface MessagePopupProps extends Popup, ActionProps, Closable {
 
 const SHORTCUTS: Partial<Record<PlainKey, string>> = {
   "message.reactOther": "R",
-  "message.reply": "Q",
+  "message.quote": "Q",
   "message.edit": "E",
   "message.markUnread": "U",
   "app.delete": "Delete",
@@ -74,12 +74,12 @@ function useItems({ kind, message, room, anchor, acts, run }: MessagePopupProps)
     isSheet &&
       acts.isMember &&
       item("react", "message.reactOther", () => acts.open("emoji", message, anchor)),
-    isSheet && acts.isMember && item("reply", "message.reply", () => acts.reply(message)),
     ...(isSheet ? tools : []).map((tool) => ({
       ...tool,
       label: tool.label(),
       onSelect: () => tool.run(message),
     })),
+    acts.isMember && item("reply", "message.quote", () => acts.reply(message)),
     acts.isMember &&
       message.authorId === accountId &&
       !message.poll &&

@@ -32,9 +32,12 @@ export function RowView({ row, ...list }: ReturnType<typeof useRowContext> & { r
       );
     case "day":
       return (
-        <div className="day">
-          <Day {...list} atMs={row.atMs} />
-        </div>
+        <>
+          <div className="day">
+            <Day {...list} atMs={row.atMs} />
+          </div>
+          <Added to="afterDay" beforeSeq={row.firstSeq} />
+        </>
       );
     case "unread":
       return <div className="unread-line">{t("list.new")}</div>;

@@ -5,7 +5,7 @@ import { dayKey } from "../../ui/format.ts";
 /** `hidden` stands for history the user can't see. A grouped row continues the one above. */
 export type Row = Readonly<
   | { kind: "start" | "hidden" | "unread"; key: string }
-  | { kind: "day"; key: string; atMs: number }
+  | { kind: "day"; key: string; atMs: number; firstSeq: number }
   | { kind: "message"; key: string; message: Message; isGrouped: boolean }
   | { kind: "unsent"; key: string; item: OutboxItem; isGrouped: boolean }
 >;
@@ -49,7 +49,7 @@ export function rowsOf(given: RowsOf): readonly Row[] {
     if (authorId === ownId) own.add(clientMessageId);
     const isNewDay =
       before === undefined ? !given.hasOlder : dayKey(before.sentAtMs) !== dayKey(sentAtMs);
-    if (isNewDay) rows.push({ kind: "day", key: `day:${seq}`, atMs: sentAtMs });
+    if (isNewDay) rows.push({ kind: "day", key: `day:${seq}`, atMs: sentAtMs, firstSeq: seq });
     const isNew = markedSeq > 0 ? seq >= markedSeq : seq >= unreadFrom && authorId !== ownId;
     const isLine = !hasLine && isNew;
     if (isLine) {

@@ -28,7 +28,7 @@ export const { english, t } = catalogue({
   "message.reactions": "Reactions",
   "message.reactWith": "React with {emoji}",
   "message.reactOther": "Add reaction",
-  "message.reply": "Reply",
+  "message.quote": "Quote",
   "message.more": "More actions",
   "message.showMore": "Show more",
   "message.showLess": "Show less",

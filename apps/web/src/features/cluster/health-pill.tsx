@@ -3,6 +3,7 @@ import { outage } from "../../text/problem-text.ts";
 import { useAdministers, useHealth } from "../../ui/chat-context.ts";
 import { clockTime } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
+import { useDownServersText } from "./down-servers.ts";
 import { t } from "./texts.ts";
 
 export function useHealthText(): string {
@@ -35,15 +36,19 @@ function withWaiting(status: string, count: number): string {
 
 export function HealthPill({ onOpen }: { readonly onOpen: () => void }) {
   const health = useHealth();
-  const text = useHealthText();
-  // The chat works without an unreached node, so only the owner is bothered with it.
+  const connection = useHealthText();
+  const down = useDownServersText();
+  const text = (health.kind === "online" && down) || connection;
+  // The chat works without one of its nodes, so only admins are bothered with that.
   const isAdmin = useAdministers();
-  const isWell = health.kind === "online" && !(isAdmin && health.unreached.length > 0);
+  const isWell =
+    health.kind === "online" && !(isAdmin && (down !== "" || health.unreached.length > 0));
   return (
     <button
       type="button"
       className="pill"
       data-kind={health.kind}
+      data-well={isWell}
       data-node={health.kind === "online" ? health.nodeId : undefined}
       onClick={onOpen}
       title={t("health.show")}

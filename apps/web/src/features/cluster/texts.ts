@@ -7,6 +7,8 @@ export const { english, t } = catalogue({
   "health.online": "Connected · node {node}",
   "health.onlineUnreached":
     "{count, plural, one {Connected · node {node} · can't reach node {nodes}} other {Connected · node {node} · can't reach nodes {nodes}}}",
+  "health.down":
+    "{count, plural, one {Server {names} isn't responding.} other {Servers {names} aren't responding.}}",
   "health.reconnecting": "Reconnecting…",
   "health.readOnly": "Servers unreachable since {time}.",
   "health.closed": "Disconnected",

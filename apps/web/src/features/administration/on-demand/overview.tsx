@@ -18,7 +18,7 @@ import { useTeam } from "../team/state.ts";
 import { Dependencies } from "./dependencies.tsx";
 import { linkToScreen, ScreenHeader, useEntrance } from "./parts.tsx";
 import { ReviewNotice } from "./review.tsx";
-import { outageText } from "./servers.tsx";
+import { Outage } from "./servers.tsx";
 import { t } from "./texts.ts";
 
 const REFRESH_MS = 5_000;
@@ -38,9 +38,9 @@ export function Overview() {
       <Alert text={problem} />
       {value && (
         <>
-          <Alert text={outageText(value)}>
+          <Outage overview={value}>
             <a {...linkToScreen("servers")}>{t("servers.show")}</a>
-          </Alert>
+          </Outage>
           <Alert text={value.backup?.problem ?? ""} />
           <Alert
             text={value.mailsFailing > 0 ? t("overview.mails", { mails: value.mailsFailing }) : ""}

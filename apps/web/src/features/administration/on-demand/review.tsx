@@ -24,19 +24,25 @@ function useReview() {
   return review;
 }
 
-/** For the overview. */
+/** For the overview. It draws nothing while there is nothing to review. */
 export function ReviewNotice() {
   const open = useOpenDialog();
-  const { value } = useReview();
+  const { value, problem } = useReview();
   const conflicts = value?.conflicts.length ?? 0;
   const paused = value?.paused.length ?? 0;
   const waiting = [
     conflicts > 0 && t("review.conflictCount", { count: conflicts }),
     paused > 0 && t("review.pausedCount", { count: paused }),
   ].filter(Boolean);
+  const lessUrgent = [
+    value?.unknownIssuer.length && t("review.unknown"),
+    value?.beyondScopes?.apps.length && t("review.apps"),
+  ].filter(Boolean);
+  const text = waiting.join(" ") || lessUrgent.join(" · ") || problem;
+  if (text === "") return null;
   return (
     <div className={waiting.length > 0 ? "review toggle notice" : "review toggle"}>
-      <span role="status">{waiting.join(" ") || t(value ? "review.about" : "app.loading")}</span>
+      <span role="status">{text}</span>
       <Button label={t("review.open")} onClick={() => open(ReviewDialog)} />
     </div>
   );

@@ -1,13 +1,14 @@
 // Each server's role, version, health and disk, and the findings of `parley cluster doctor`.
 
 import type { CallResult } from "@parley/client/browser";
-import { useState } from "react";
+import { type PropsWithChildren, useState } from "react";
 import { useChat, useClient } from "../../../ui/chat-context.ts";
 import { fileSize } from "../../../ui/format.ts";
 import { useLoaded } from "../../../ui/hooks.ts";
 import { Alert, Button, Status } from "../../../ui/parts.tsx";
 import { useRefresh } from "../../../ui/refresh.ts";
 import { SettingGroup } from "../../../ui/setting.tsx";
+import { useDownServersText } from "../../cluster/down-servers.ts";
 import { ScreenHeader } from "./parts.tsx";
 import { t } from "./texts.ts";
 
@@ -42,9 +43,11 @@ const checkNames = (): Readonly<Record<string, string>> => ({
 const isFine = ({ ok, warning }: Report["findings"][number]): boolean => ok && !warning;
 
 /** A server without a majority can't tell whether the others are down (P16). */
-export function outageText({ servers, serversUp, staleMs }: Overview): string {
-  if (staleMs > 0) return t("servers.noMajority");
-  return serversUp < servers ? t("overview.down", { count: servers - serversUp }) : "";
+export function Outage({ overview, children }: PropsWithChildren<{ overview: Overview }>) {
+  const named = useDownServersText();
+  const count = overview.servers - overview.serversUp;
+  const down = count > 0 ? named || t("overview.down", { count }) : "";
+  return <Alert text={overview.staleMs > 0 ? t("servers.noMajority") : down}>{children}</Alert>;
 }
 
 export function Servers() {
@@ -72,7 +75,7 @@ function LiveReport() {
   const { servers, findings } = value.report;
   return (
     <>
-      <Alert text={outageText(value)} />
+      <Outage overview={value} />
       <table className="server-table">
         <thead>
           <tr>

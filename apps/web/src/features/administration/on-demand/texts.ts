@@ -167,7 +167,6 @@ export const { english, t } = catalogue({
   "leaver.keep": "Keep: {webhook}",
   "leaver.invited": "People they invited keep their access: {names}.",
 
-  "review.about": "No account conflicts or paused credentials need a decision.",
   "review.conflictCount": "{count, plural, one {# account conflict.} other {# account conflicts.}}",
   "review.pausedCount": "{count, plural, one {# paused credential.} other {# paused credentials.}}",
   "review.open": "Review access",

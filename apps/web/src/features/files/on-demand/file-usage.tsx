@@ -1,4 +1,4 @@
-import { isUnlimitedQuota, LIMITS } from "@parley/client/browser";
+import { LIMITS } from "@parley/client/browser";
 import { useChat } from "../../../ui/chat-context.ts";
 import { fileSize } from "../../../ui/format.ts";
 import { useLoaded } from "../../../ui/hooks.ts";
@@ -16,8 +16,7 @@ export function FileUsage() {
   const all = { size: fileSize(allFileBytes), most: fileSize(allFileBytesMax) };
   return (
     <>
-      {fileBytes > 0 && isUnlimitedQuota(max) && <p>{t("settings.filesNoLimit", own)}</p>}
-      {fileBytes > 0 && !isUnlimitedQuota(max) && (
+      {fileBytes > max / 2 && (
         <p>
           <span className="meter">
             <span style={{ width: `${(100 * fileBytes) / max}%` }} />

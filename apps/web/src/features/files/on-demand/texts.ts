@@ -18,6 +18,5 @@ export const { english, t } = catalogue({
   "files.documents": "Documents",
   "settings.files": "Your files use {size} of {most}.",
   "settings.freeSpace": "Delete messages with files to free up space.",
-  "settings.filesNoLimit": "Your files use {size}, with no limit.",
   "settings.allFiles": "All files use {size} of {most}. Raise the limit under Administration.",
 });

@@ -1,15 +1,16 @@
-import { type Message, type Room, RoomEvents } from "@parley/client/browser";
+import { type Message, RoomEvents } from "@parley/client/browser";
 import { useEffect, useLayoutEffect } from "react";
 import { perChat } from "../../../chat/per-chat.ts";
 import type { DeferredAdditions } from "../../../core/feature.ts";
 import { useListed } from "../../../core/messages/listed.ts";
-import { useChat } from "../../../ui/chat-context.ts";
-import { isDirect } from "../../../ui/format.ts";
+import { serverNowMs, useChat } from "../../../ui/chat-context.ts";
+import { dayKey, isDirect } from "../../../ui/format.ts";
 import { useStore } from "../../../ui/hooks.ts";
 import { EventLine } from "./event-line.tsx";
 
 export const additions: DeferredAdditions = {
   afterMessage: [{ rank: 20, View: AfterMessage }],
+  afterDay: [{ rank: 10, View: AfterDay }],
   beforeMessages: [{ rank: 10, View: AtStart }],
 };
 
@@ -18,35 +19,66 @@ const LINES_MAX = 8;
 
 const eventsOf = perChat(({ client, sync }) => new RoomEvents(client, sync));
 
-/** Deleted messages have no rows, so it has their events too. */
-function AfterMessage({ message }: { readonly message: Message }) {
-  const { room, threadRootSeq, messages, atEnd } = useListed();
-  if (threadRootSeq > 0 || isDirect(room)) return null;
-  const { seq, sentAtMs } = message;
-  const next = messages.find((one) => one.seq > seq);
-  const toSeq = next ? next.seq - 1 : atEnd ? Math.max(seq, room.lastSeq) : seq;
-  return <Lines roomId={room.id} fromSeq={seq} toSeq={toSeq} sinceMs={sentAtMs} />;
+function AtStart() {
+  return <Between above={undefined} isAfterDay={false} />;
 }
 
-function AtStart({ room, beforeSeq }: { readonly room: Room; readonly beforeSeq: number }) {
-  const place = { roomId: room.id, sinceMs: 0 };
-  if (isDirect(room)) return null;
+function AfterMessage({ message }: { readonly message: Message }) {
+  return <Between above={message} isAfterDay={false} />;
+}
+
+function AfterDay({ beforeSeq }: { readonly beforeSeq: number }) {
+  const above = useListed().messages.findLast(({ seq }) => seq < beforeSeq);
+  return <Between above={above} isAfterDay />;
+}
+
+interface BetweenProps {
+  /** Undefined at the start of the room. */
+  readonly above: Message | undefined;
+  /** If the next message begins a day, the events of that day stand under its date. */
+  readonly isAfterDay: boolean;
+}
+
+/** The events between two rows. Deleted messages have no rows, so it has their events too. */
+function Between({ above, isAfterDay }: BetweenProps) {
+  const nowMs = serverNowMs(useChat());
+  const { room, threadRootSeq, messages, atEnd } = useListed();
+  if (threadRootSeq > 0 || isDirect(room)) return null;
+  const aboveSeq = above?.seq ?? 0;
+  const below = messages.find(({ seq }) => seq > aboveSeq);
+  const lastSeq = atEnd || !above ? Math.max(aboveSeq, room.lastSeq) : aboveSeq;
+  const toSeq = below ? below.seq - 1 : lastSeq;
+  const isOfNewDay = (atMs: number) => isOnDayOf(below, atMs) && !isOnDayOf(above, atMs);
+  const lines = {
+    roomId: room.id,
+    sinceMs: messages.length === 0 ? nowMs : ((isAfterDay ? below : above)?.sentAtMs ?? 0),
+    isShown: (atMs: number) => isOfNewDay(atMs) === isAfterDay,
+  };
   return (
     <>
-      <Lines {...place} fromSeq={0} toSeq={0} />
-      <Lines {...place} fromSeq={room.hiddenUpToSeq + 1} toSeq={beforeSeq - 1} />
+      {!above && <Lines {...lines} fromSeq={0} toSeq={0} />}
+      <Lines {...lines} fromSeq={above?.seq ?? room.hiddenUpToSeq + 1} toSeq={toSeq} />
     </>
   );
 }
 
-type LinesProps = Readonly<Record<"roomId" | "fromSeq" | "toSeq" | "sinceMs", number>>;
+function isOnDayOf(message: Message | undefined, atMs: number): boolean {
+  return message !== undefined && dayKey(message.sentAtMs) === dayKey(atMs);
+}
 
-function Lines({ roomId, fromSeq, toSeq, sinceMs }: LinesProps) {
+interface LinesProps extends Readonly<Record<"roomId" | "fromSeq" | "toSeq" | "sinceMs", number>> {
+  readonly isShown: (atMs: number) => boolean;
+}
+
+function Lines({ roomId, fromSeq, toSeq, sinceMs, isShown }: LinesProps) {
   const events = eventsOf(useChat());
   const changes = useStore(events);
   // biome-ignore lint/correctness/useExhaustiveDependencies: a change may have outdated them
   useEffect(() => events.want(roomId, fromSeq, toSeq), [events, changes, roomId, fromSeq, toSeq]);
-  const shown = events.of(roomId, fromSeq, toSeq).slice(-LINES_MAX);
+  const shown = events
+    .of(roomId, fromSeq, toSeq)
+    .slice(-LINES_MAX)
+    .filter(({ atMs }) => isShown(atMs));
   const { endGroup } = useListed();
   const hasLines = shown.length > 0;
   useLayoutEffect(() => {

@@ -18,7 +18,7 @@ const ICONS: Partial<Record<RoomEventKind, IconName>> = {
 
 interface EventLineProps {
   readonly event: RoomEvent;
-  /** When the message above was sent. An event of another day shows its date. */
+  /** A time in the day under which it stands. An event of another day shows its date. */
   readonly sinceMs: number;
 }
 

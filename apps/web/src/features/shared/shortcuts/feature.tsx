@@ -1,8 +1,9 @@
-// The list of keyboard shortcuts.
+// The list of keyboard shortcuts, and the "?" that leads to it and to the manual.
 
 import type { Feature } from "../../../core/feature.ts";
-import { IconButton } from "../../../ui/icon.tsx";
+import { openHelp } from "../../../ui/help.tsx";
 import { lazyPart } from "../../../ui/lazy.tsx";
+import { Menu } from "../../../ui/menu.tsx";
 import { useOpenDialog } from "../../../ui/open-dialog.ts";
 import { t } from "./texts.ts";
 import "./shortcuts.css";
@@ -23,12 +24,9 @@ export const shortcuts: Feature = {
 
 function HelpButton() {
   const open = useOpenDialog();
-  return (
-    <IconButton
-      icon="help"
-      label={t("room.shortcuts")}
-      className="for-keyboards"
-      onClick={() => open(List)}
-    />
-  );
+  const items = [
+    { label: t("app.help"), onSelect: openHelp },
+    { label: t("keys.title"), onSelect: () => open(List) },
+  ];
+  return <Menu icon="help" label={t("app.help")} className="for-keyboards" items={items} />;
 }

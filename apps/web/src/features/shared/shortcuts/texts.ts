@@ -3,7 +3,6 @@ import { english as shared } from "../../../text/texts.ts";
 
 export const { english, t } = catalogue({
   ...shared,
-  "room.shortcuts": "Keyboard shortcuts",
   "keys.list": "Show shortcuts",
 
   "keys.title": "Keyboard shortcuts",
