@@ -13,6 +13,8 @@ import { cutOff } from "../steps/tour.ts";
 const stage = stageForFile();
 
 const button = (page: Page, name: string) => page.getByRole("button", { name });
+const buttonIn = (page: Page, part: string, name: string) =>
+  page.locator(part).getByRole("button", { name });
 const counts = (page: Page) => expect.poll(() => page.locator(".poll-option b").allTextContents());
 const chosen = (page: Page) =>
   expect.poll(() => page.locator('.poll [aria-pressed="true"] bdi').allTextContents());
@@ -29,7 +31,7 @@ test("a poll is created, answered and closed by keyboard, and follows other devi
   await page.keyboard.press("Escape");
   await say(page, "/poll ");
   await page.getByLabel("Option 4").waitFor();
-  await button(page, "Create poll").press("Enter");
+  await buttonIn(page, ".poll-dialog", "Create poll").press("Enter");
 
   await page.getByRole("group", { name: "Where shall we have lunch?" }).waitFor();
   await page.getByRole("dialog").waitFor({ state: "detached" });
@@ -81,14 +83,17 @@ test("a poll closes on time without an event, and a bot keeps its /poll", async 
 
 test.each(TAGS)("in %s, an anonymous poll works on a phone", async (language: Language) => {
   const said = (key: string) => catalogueOf(language)[key] ?? key;
+  const checksAccessibility = language === "de" || language === "ar";
   const client = await stage.client(`voter-${language}`);
   const path = `/r/${await stage.enter(client, language)}`;
   const { page } = await stage.browserOf(client, {
     path,
     device: { ...TOUCH_PHONE, locale: language },
   });
-  await button(page, said("room.more")).first().tap();
-  await page.getByRole("menuitem", { name: said("poll.create") }).tap();
+  if (language === "en") {
+    await button(page, said("room.more")).first().tap();
+    await page.getByRole("menuitem", { name: said("poll.create") }).tap();
+  } else await buttonIn(page, ".composer", said("poll.create")).tap();
   await page.getByRole("textbox", { name: said("poll.question") }).tap();
   await page.keyboard.type("?\nA\nB");
   await page.getByRole("switch", { name: said("poll.multiple") }).tap();
@@ -97,13 +102,13 @@ test.each(TAGS)("in %s, an anonymous poll works on a phone", async (language: La
     .getByLabel(said("poll.closesAt"))
     .fill(new Date(Date.now() + 3 * 86_400_000).toISOString().slice(0, 16));
   expect(await cutOff(page)).toEqual([]);
-  if (language === "de") await hasNoViolations(page, "a new poll");
-  await button(page, said("poll.create")).tap();
+  if (checksAccessibility) await hasNoViolations(page, "a new poll");
+  await buttonIn(page, ".poll-dialog", said("poll.create")).tap();
   await page.locator(".poll-option").first().tap();
   await page.locator(".poll-option").last().press("Enter");
   await counts(page).toEqual(["1", "1"]);
   await page.getByText(`${said("poll.chooseMany")} · ${said("poll.anonymous")}`).waitFor();
   expect(await button(page, said("poll.showVoters")).count()).toBe(0);
   expect(await cutOff(page)).toEqual([]);
-  if (language === "de") await hasNoViolations(page, "a poll on a phone");
+  if (checksAccessibility) await hasNoViolations(page, "a poll on a phone");
 });

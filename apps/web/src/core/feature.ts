@@ -189,7 +189,7 @@ export interface MessageMenuProps {
   readonly run: Run;
 }
 
-export interface ComposerButtonProps {
+export interface ComposerButtonProps extends ListPlace {
   /** The draft could be sent as a message now. */
   readonly isReady: boolean;
   /** Hands the draft to `keep` instead of sending it, and clears it once that resolves. */
@@ -210,6 +210,8 @@ export interface Command extends Ranked {
   readonly name: string;
   readonly syntax: keyof typeof COMMAND_SYNTAX;
   readonly about: () => string;
+  /** A bot's command of this name goes first, so that no upgrade takes one from an app. */
+  readonly yieldsToBots?: boolean;
   /** A string that it returns is shown to the user. */
   readonly run: (context: CommandContext, ...args: string[]) => unknown;
 }

@@ -51,7 +51,9 @@ export function useCommands(roomId: number): readonly Command[] {
   const own = [HELP, ...useAdded("commands")];
   const load = async () => (roomId === 0 ? [] : await botCommandsIn(chat, roomId));
   const { value = [] } = useLoaded(load, roomId);
-  const all = [...own, ...value, ...SHAPING];
+  const isReplaced = (one: Command) =>
+    one.yieldsToBots && value.some(({ name }) => name === one.name);
+  const all = [...own.filter((one) => !isReplaced(one)), ...value, ...SHAPING];
   return all.filter((command) => all.find(({ name }) => name === command.name) === command);
 }
 
@@ -69,9 +71,9 @@ export async function runCommand(
   const { word, name, rest } = typedCommand(typedFormOf(typed));
   const message = { body: typedCommand(typed.body).rest, exact: typed.exact };
   const named = (all: readonly Command[]) => all.find((one) => one.name === name);
-  const found =
-    named([HELP, ...added("commands")]) ??
-    named(await botCommandsIn(context.chat, context.room.id));
+  const own = named([HELP, ...added("commands")]);
+  const ofBots = own && !own.yieldsToBots ? [] : await botCommandsIn(context.chat, context.room.id);
+  const found = named(ofBots) ?? own;
   const shaped = found ? undefined : TEXT_COMMANDS.get(name)?.(rest);
   if (shaped === "") return { kind: "problem", text: t("command.meWhat") };
   if (shaped !== undefined) return typed.exact ? shapeTree(name, parse(message)) : { body: shaped };

@@ -70,7 +70,9 @@ export function Composer({ writing, onEditLast }: ComposerProps) {
         onHugeText={(text) => draft.setAside(draft.aside === "" ? text : `${draft.aside}\n${text}`)}
       >
         <AttachButton onFiles={draft.attach} />
-        <Added to="composerButtons" {...forButtons} />
+        <div className="added-buttons">
+          <Added to="composerButtons" room={room} threadRootSeq={threadRootSeq} {...forButtons} />
+        </div>
         <IconButton
           icon="send"
           label={t("composer.send")}

@@ -27,7 +27,7 @@ const Tools = lazyPart(async () => (await import("./tools.tsx")).Tools);
 /** In UTF-16 units. Browsers take minutes to lay out a huge text. */
 const PASTE_MAX = 4 * LIMITS.bodyBytesMax;
 /** What sending an exact text would fail with. */
-const NOT_YET = { reason: "NOT_YET_SUPPORTED", subject: "message", message: "not yet supported" };
+const NOT_YET = { reason: "NOT_YET_SUPPORTED", subject: "message", message: "" };
 
 export interface FieldHandlers {
   /** Returns whether it used the key. */

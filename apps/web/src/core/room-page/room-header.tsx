@@ -1,3 +1,4 @@
+import { formatNumber } from "../../text/locale.ts";
 import { serverNowMs, useChat, usePresent } from "../../ui/chat-context.ts";
 import {
   isDirect,
@@ -63,11 +64,11 @@ export function RoomHeader({
         <button
           type="button"
           className="icon-button members"
-          aria-label={t("room.members", { count: memberCount })}
+          aria-label={membersLabel(memberCount)}
           title={t(room.group ? "room.groupMembers" : "room.membersHint")}
           onClick={() => onPanel("members")}
         >
-          <Icon name="people" /> {memberCount}
+          <Icon name="people" /> {formatNumber(memberCount)}
         </button>
       )}
       <Menu
@@ -119,4 +120,11 @@ function Title({ room }: Pick<RoomPartProps, "room">) {
       </div>
     </>
   );
+}
+
+/** Voice control needs the visible number in the label, but Arabic has words for one and two. */
+function membersLabel(count: number): string {
+  const label = t("room.members", { count });
+  const shown = formatNumber(count);
+  return label.includes(shown) ? label : `${shown}, ${label}`;
 }

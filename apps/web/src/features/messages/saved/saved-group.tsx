@@ -22,7 +22,9 @@ export function useSavedList() {
   const ask = (pageToken: string) => client.call("listSaved", { pageToken });
   const load = async () => (wanted === 0 ? [] : await loadPages(wanted, ask));
   const { value, problem: failure, reload } = useLoaded(load, key);
-  const isEdit = ({ event }: Event) => event?.$case === "messageChanged" && ids.has(event.value.id);
+  // A poll changes with each vote, but its words never do. Once deleted, it has no `poll`.
+  const isEdit = ({ event }: Event) =>
+    event?.$case === "messageChanged" && ids.has(event.value.id) && !event.value.poll;
   useEffect(() => sync.onEvents((events) => events.some(isEdit) && void reload()));
   const showMore = value?.at(-1)?.nextPageToken ? () => setPages(pages + 1) : undefined;
   return { messages: value?.flatMap((page) => page.messages), failure, showMore };
