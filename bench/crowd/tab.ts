@@ -16,7 +16,13 @@ interface ReadMarks {
   close(): void;
 }
 
-type Newer = "ActivityList" | "LaterList" | "OwnNotifications" | "OwnSidebar" | "RoomEvents";
+type Newer =
+  | "ActivityList"
+  | "Inbox"
+  | "LaterList"
+  | "OwnNotifications"
+  | "OwnSidebar"
+  | "RoomEvents";
 
 export type PageCode = Omit<typeof Sdk, Newer> &
   Partial<Pick<typeof Sdk, Newer>> & {
@@ -102,7 +108,9 @@ export class Tab {
       new code.SavedMessages(client, sync),
       code.OwnSidebar && new code.OwnSidebar(client, sync),
       code.LaterList && new code.LaterList(client, sync),
-      code.ActivityList && new code.ActivityList(waiting),
+      code.Inbox
+        ? new code.Inbox({ client, sync, accountId })
+        : code.ActivityList && new code.ActivityList(waiting),
     ];
     sync.onReset(() => void notifications?.load());
     presences.show(options.peerIds);

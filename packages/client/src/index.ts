@@ -40,6 +40,7 @@ export {
   type Event,
   FactorRule,
   type FollowedThread,
+  InboxFilter,
   type Invitation,
   type Invite,
   isPollClosed,

@@ -5,7 +5,6 @@ import {
   ParleyError,
   type SendOptions,
   type SentText,
-  type Transport,
 } from "@parley/client";
 import type { Message } from "@parley/protocol";
 import { Calls } from "./calls.ts";
@@ -20,7 +19,7 @@ import type { Prng } from "./world/prng.ts";
 import { VirtualProcess } from "./world/process.ts";
 import type { Scheduler } from "./world/scheduler.ts";
 import type { Trace } from "./world/trace.ts";
-import { CLIENT_SERVICE, machineOf } from "./world/transports.ts";
+import { clientTransport } from "./world/transports.ts";
 
 export interface ClientWorld {
   readonly scheduler: Scheduler;
@@ -114,7 +113,7 @@ export class ClientHost {
     const quiet = this.random.chance(0.5);
     const sdk = new ParleyClient({
       servers: this.random.shuffled(this.#world.servers),
-      transport: this.#transport(process),
+      transport: clientTransport(this.#world.network, this.name, process),
       outbox: this.#outbox,
       token: remembered.token,
       tokenRevision: remembered.tokenRevision,
@@ -369,26 +368,5 @@ export class ClientHost {
         }
       },
     });
-  }
-
-  #transport(process: VirtualProcess): Transport {
-    const { network } = this.#world;
-    return {
-      dial: (address, events) => {
-        const connection = network.dial(process, this.name, machineOf(address), CLIENT_SERVICE, {
-          onOpen: () => events.onOpen(),
-          onFrame: (bytes) => events.onFrame(bytes),
-          onEnd: (end, detail) => events.onEnd(end, detail),
-          onDrain: () => {},
-        });
-        return {
-          send: (frame) => {
-            connection.send(frame);
-          },
-          close: () => connection.close(),
-        };
-      },
-      addressOf: (node) => node.address,
-    };
   }
 }

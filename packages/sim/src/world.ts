@@ -18,6 +18,7 @@ import { Nemesis } from "./faults/nemesis.ts";
 import { canGoOnAlone } from "./faults/quorum.ts";
 import { Health } from "./health.ts";
 import { History } from "./history.ts";
+import { Inboxes } from "./inboxes.ts";
 import { Jobs } from "./jobs/jobs.ts";
 import type { Violation } from "./observer.ts";
 import type { WorldOptions } from "./options.ts";
@@ -245,9 +246,11 @@ export class World {
   async run(): Promise<WorldResult> {
     const { scheduler, options } = this;
     try {
-      if (options.restores !== "only" && options.elections !== "only") await this.#live();
+      if (![options.restores, options.elections, options.inboxes].includes("only"))
+        await this.#live();
       if (options.restores !== "none" && !this.isOver) await new Restores(this).run();
       if (options.elections !== "none" && !this.isOver) await new Elections(this).run();
+      if (options.inboxes !== "none" && !this.isOver) await new Inboxes(this).run();
     } catch (error) {
       const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
       this.report({ property: "no exception", detail });

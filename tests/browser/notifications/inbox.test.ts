@@ -217,33 +217,19 @@ describe("the inbox", () => {
     expect(await unreadIn(own, roomId)).toBe(2);
   });
 
-  test("unread rooms come by urgency, and only those that are opened or marked are read", async () => {
+  test("the badge counts rows, and clearing a thread spares the mention in it", async () => {
     const { own, other, roomId, talkId } = await pair("aeneas", "aesop", "aerials");
-    const names = Array.from({ length: 60 }, (_, n) => `aeon-${n + 10}`);
-    const quietIds = await createRooms(other, names);
-    await inTurns(quietIds, (id) => own.call("joinRoom", { roomId: id }));
-    await inTurns(quietIds, (id) => other.send(id, "a little news"));
-    for (const body of ["news", "@aeneas more news"]) await other.send(roomId, body);
-    await other.send(talkId, "first of all");
-    const aeneas = await stage.browserOf(own, { path: "/catch-up" });
-    const { page } = aeneas;
-    await focused(item(page, "aesop"));
-    expect(await page.locator(".item").count()).toBe(50);
-    await isReadable(page, "unread rooms");
-    await page.keyboard.press("e");
-    await focused(item(page, "aerials"));
-    await page.getByRole("button", { name: "Dismiss" }).click();
-    await becomes(own, talkId, 0);
-    await page.keyboard.press("o");
-    await page.locator(".message", { hasText: "more news" }).waitFor();
-    await read(page, "aerials").waitFor();
-    await page.keyboard.press("j");
-    await focused(page.locator(".item").nth(1));
-    await becomes(own, roomId, 0);
-    expect((await own.call("unread", { consistency: 2 })).unreadCount).toBe(60);
+    await own.send(roomId, "Lunch?");
+    for (const body of ["Pizza", "@aeneas you pay", "Soup"])
+      await other.send(roomId, body, { threadRootSeq: 1 });
+    for (const body of ["One", "Two", "Three"]) await other.send(talkId, body);
+    const { page } = await stage.browserOf(own, { path: "/inbox" });
+    await entry(page).getByText("3 unread").waitFor();
+    await unread(page, "Soup").press("e");
+    await entry(page).getByText("2 unread").waitFor();
     await filter(page, "Mentions").click();
-    await read(page, "more news").waitFor();
-    await page.locator(".message", { hasText: "more news" }).waitFor();
+    await unread(page, "you pay").getByText("Mention in #aerials").waitFor();
+    expect(await page.locator(".item").count()).toBe(1);
   });
 
   test("a phone opens on the inbox, unless a link leads elsewhere, and a swipe clears", async () => {
@@ -315,7 +301,7 @@ describe("the inbox", () => {
 });
 
 describe("while away", () => {
-  test("ten thousand mentions are one item, and hide no direct message", async () => {
+  test("ten thousand mentions hide no direct message, and are cleared at once", async () => {
     const [own, pager] = await Promise.all([stage.client("paged"), stage.client("pager")]);
     const roomId = await stage.enter(pager, "klaxon");
     await stage.enter(own, "klaxon");
@@ -325,17 +311,12 @@ describe("while away", () => {
     const person = await stage.browserOf(own);
     const { page } = person;
     const items = page.locator(".item[data-unread=true]");
-    await items.getByText("99+ new").waitFor();
-    await expect
-      .poll(() => items.allTextContents())
-      .toEqual([
-        expect.stringContaining("Mention in #klaxon"),
-        expect.stringContaining("Ignore the alerts"),
-      ]);
-    await items
-      .first()
-      .getByRole("button", { name: /^Mark.* as read/ })
-      .click();
+    await items.nth(10).getByText("Ignore the alerts").waitFor();
+    expect(await items.count()).toBe(50);
+    await expect.poll(() => page.title()).toBe("(99+) Inbox · Parley");
+    await page.getByRole("button", { name: "Show more" }).click();
+    await expect.poll(() => items.count()).toBe(100);
+    await items.first().getByRole("button", { name: "Mark the whole conversation" }).click();
     await expect.poll(() => page.title()).toBe("(1) Inbox · Parley");
     await expect.poll(() => own.call("unread")).toMatchObject({ unreadCount: 1, mentionCount: 0 });
   });

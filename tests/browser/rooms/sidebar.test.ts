@@ -1,4 +1,4 @@
-// The list of rooms: what comes first, what is left out, marking as read, and the keys.
+// The list of rooms: its order, what is left out, marking as read, and the keys.
 import type { ParleyClient } from "@parley/client";
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
@@ -38,7 +38,7 @@ async function replied(own: ParleyClient, other: ParleyClient, roomId: number): 
 const unreadOnServer = async (client: ParleyClient) => (await client.call("unread")).unreadCount;
 
 describe("the sidebar", () => {
-  test("what is addressed to me comes first and counts in the title; marking all as read can be undone", async () => {
+  test("what is addressed to me keeps its place and counts in the title; marking all as read can be undone", async () => {
     const { own, other, direct, rooms } = await colleagues("sol", ["s-ads", "s-web", "s-zoo"]);
     await replied(own, other, rooms["s-web"]);
     for (const text of ["noise", "more noise"]) await other.send(rooms["s-ads"], text);
@@ -46,8 +46,8 @@ describe("the sidebar", () => {
     await other.send(direct, "Production is down");
     const sol = await stage.browserOf(own, { path: "/direct" });
     const { page } = sol;
-    await expect.poll(() => namesIn(page, "forYou")).toEqual(["solpal", "s-web", "s-zoo"]);
-    expect(await namesIn(page, "rooms")).toEqual(["s-ads"]);
+    await expect.poll(() => namesIn(page, "direct")).toEqual(["solpal"]);
+    expect(await namesIn(page, "rooms")).toEqual(["s-ads", "s-web", "s-zoo"]);
     await expect.poll(() => page.title()).toBe("(3) Direct messages · Parley");
     // A headless browser has no installed app whose badge could be read.
     await page.evaluate(() => {
@@ -76,7 +76,7 @@ describe("the sidebar", () => {
     await expect.poll(() => page.title()).toBe("Direct messages · Parley");
   });
 
-  test("rows stay under the pointer; folding, hiding and closing follow the account", async () => {
+  test("rows keep their places; folding, hiding and closing follow the account", async () => {
     const { own, other, direct, rooms } = await colleagues("fayola", ["f-ant", "f-bee", "f-cat"]);
     await own.send(direct, "Thanks!");
     const fayola = await stage.browserOf(own, { path: `/r/${rooms["f-ant"]}` });
@@ -86,23 +86,18 @@ describe("the sidebar", () => {
     await other.send(rooms["f-cat"], "@fayola hello");
     await roomRow(page, "f-cat").getByText("1 mention").waitFor();
     expect(await namesIn(page, "rooms")).toEqual(["f-ant", "f-bee", "f-cat"]);
-    await composer(page).hover();
-    await expect.poll(() => namesIn(page, "forYou")).toEqual(["f-cat"]);
-    // The open room stays where it was clicked, also once it is read.
     await roomRow(page, "f-cat").click();
-    await composer(page).hover();
     await expect.poll(() => page.title()).toBe("#f-cat · Parley");
-    expect(await namesIn(page, "forYou")).toEqual(["f-cat"]);
+    await expect.poll(() => unreadOnServer(own)).toBe(0);
     await roomRow(page, "f-ant").click();
     await composer(page).hover();
-    await expect.poll(() => namesIn(page, "forYou")).toEqual([]);
 
     await button(page, "Rooms").click();
     await expect.poll(() => namesIn(page, "rooms")).toEqual(["f-ant"]);
     await expect.poll(() => namesIn(second.page, "rooms")).toEqual([]);
     await other.send(rooms["f-bee"], "chatter");
     await other.send(rooms["f-cat"], "@fayola again");
-    await expect.poll(() => namesIn(second.page, "forYou")).toEqual(["f-cat"]);
+    await expect.poll(() => namesIn(second.page, "rooms")).toEqual(["f-cat"]);
     await roomRow(page, "f-cat").getByText("1 mention").waitFor();
     await isReadable(second.page, "a folded section");
     await button(second.page, "Rooms unread").click();
@@ -139,7 +134,7 @@ describe("the sidebar", () => {
     await second.page.getByText("No conversations here.").waitFor();
     await second.page.getByRole("heading", { level: 1 }).hover();
     await other.send(direct, "One more thing");
-    await expect.poll(() => namesIn(second.page, "forYou")).toEqual(["fayolapal"]);
+    await expect.poll(() => namesIn(second.page, "direct")).toEqual(["fayolapal"]);
     await roomRow(page, "fayolapal").waitFor();
   });
 
@@ -149,7 +144,7 @@ describe("the sidebar", () => {
     const say = (name: string, text: string) => other.send(rooms[name] ?? 0, text);
     await inTurns([...names, ...names, ...names], (name) => say("k-12", `about ${name}`));
     await say("k-48", "far down");
-    await say("k-30", "@kai here");
+    await say("k-20", "@kai here");
     await other.send(direct, "hello");
     const kai = await stage.browserOf(own, { path: `/r/${rooms["k-10"]}` });
     const { page } = kai;
@@ -159,11 +154,12 @@ describe("the sidebar", () => {
     await button(page, "2 for you above").waitFor();
     await isReadable(page, "a marker");
     await button(page, "2 for you above").press("Enter");
-    await hasFocus(page, ".room", "k-30");
+    await hasFocus(page, ".room", "k-20");
 
     // The list is one tab stop.
-    await keyboard.press("ArrowDown");
+    await keyboard.press("Home");
     await hasFocus(page, ".fold", "Direct messages");
+    await keyboard.press("ArrowDown");
     await keyboard.press("ArrowDown");
     await hasFocus(page, ".fold", "Rooms");
     await keyboard.press("ArrowDown");
@@ -183,7 +179,7 @@ describe("the sidebar", () => {
     await hasFocus(page, "[data-field]");
 
     // The long room is left half read, and must not come again before the last one.
-    for (const name of ["kaipal", "k-30", "k-12", "k-48"]) {
+    for (const name of ["kaipal", "k-20", "k-12", "k-48"]) {
       await keyboard.press("Alt+Shift+ArrowDown");
       await isIn(page, name);
       await page.locator(".message").first().waitFor();
@@ -224,11 +220,11 @@ describe("the sidebar", () => {
     const { page } = await stage.browserOf(own, { device: TOUCH_PHONE });
     const tab = (name: string) => page.locator(".phone-bar .switch", { hasText: name });
     await tab("Home").tap();
-    await expect.poll(() => namesIn(page, "rooms")).toEqual(["p-c", "p-b", "p-a"]);
-    expect(await namesIn(page, "forYou")).toEqual(["pimmpal", "p-d"]);
+    await expect.poll(() => namesIn(page, "rooms")).toEqual(["p-c", "p-b", "p-d", "p-a"]);
+    expect(await namesIn(page, "direct")).toEqual(["pimmpal"]);
     expect((await roomRow(page, "p-a").boundingBox())?.height).toBe(44);
     await other.send(rooms["p-a"], "newer");
-    await expect.poll(() => namesIn(page, "rooms")).toEqual(["p-a", "p-c", "p-b"]);
+    await expect.poll(() => namesIn(page, "rooms")).toEqual(["p-a", "p-c", "p-b", "p-d"]);
     await longPress(roomRow(page, "p-c"), ".name");
     await item(page, "Mark as read").tap();
     await button(page, "Dismiss").tap();

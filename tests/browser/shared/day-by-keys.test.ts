@@ -98,19 +98,21 @@ async function followThreads(desk: Desk) {
   await hasNoViolations(page, "threads");
 }
 
-async function catchUp({ page, day, item, press, reach, hasFocus }: Desk) {
-  await press("Control+Shift+A");
-  await item("random").waitFor();
+async function catchUp({ page, day, press, reach, choose, hasFocus }: Desk) {
+  await press("Control+Shift+M");
   await hasFocus(page.locator(".item").first());
-  await isReadable(page, "unread rooms");
-  await reach(item("random"), "j");
-  await press("e");
+  await reach(page.locator(".lists :is(.room, .fold)"), "F6");
+  await press("End");
+  await reach(roomRow(page, "random"), "ArrowUp");
+  await press("ArrowRight");
+  await choose("Mark as read");
   await unreadBecomes(day, "random", 0);
 }
 
 async function tidy(desk: Desk) {
   const { page, button, rooms, press, reach, use, choose, hasFocus } = desk;
   await reach(page.locator(".lists :is(.room, .fold)"), "F6");
+  await press("Home");
   await use(page.locator('[data-section="rooms"] .fold'), "ArrowDown");
   await expect.poll(() => rooms.count()).toBe(0);
   await hasNoViolations(page, "a folded section");

@@ -85,14 +85,13 @@ async function followThreads({ page, item, message, tap, write }: Phone) {
   await hasNoViolations(page, "threads");
 }
 
-async function catchUp({ page, day, item, show }: Phone) {
-  await page.getByRole("link", { name: "Unread rooms" }).tap();
-  const random = item("random");
-  await random.waitFor();
-  await isReadable(page, "unread rooms");
-  await random.getByRole("button", { name: "Mark as read" }).tap();
-  await unreadBecomes(day, "random", 0);
+async function catchUp({ page, day, choose, show }: Phone) {
   await show("Home");
+  const random = page.locator(".sidebar a.room", { hasText: "random" });
+  await random.scrollIntoViewIfNeeded();
+  await longPress(random, ".name");
+  await choose("Mark as read");
+  await unreadBecomes(day, "random", 0);
   await hasNoViolations(page, "Home");
 }
 

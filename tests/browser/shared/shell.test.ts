@@ -178,23 +178,21 @@ describe("the shell", () => {
     const [pia, own] = await Promise.all([named("pilar", "Pilar Ruiz"), named("thumb", "Tom")]);
     const roomId = await stage.enter(own, "veranda");
     await stage.enter(pia, "veranda");
-    for (const text of ["@thumb lunch?", "At **noon**"]) await pia.send(roomId, text);
+    await pia.send(roomId, "@thumb lunch?");
     const { room: direct } = await pia.call("openDirect", { username: "thumb" });
-    await pia.send(direct?.id ?? 0, "Bring the keys to the shed, and the long ladder too");
+    await pia.send(direct?.id ?? 0, "Bring the **keys** to the shed, and the long ladder too");
     const { page } = await stage.browserOf(own, { device: TOUCH_PHONE });
     await page.getByRole("heading", { name: "Inbox" }).waitFor();
     await page.getByRole("link", { name: "Home" }).tap();
     const row = page.getByRole("link", { name: "veranda" });
-    await row.getByText("Pilar Ruiz: At noon").waitFor();
-    await page
-      .getByRole("link", { name: /^Pilar Ruiz.*Bring the keys/ })
-      .locator(".face")
-      .waitFor();
+    const talk = page.getByRole("link", { name: /^Pilar Ruiz/ });
+    await talk.getByText("Bring the keys to the shed").waitFor();
+    await talk.locator(".face").waitFor();
     await expect.poll(() => row.locator(".badge").allTextContents()).toEqual(["@1 mention"]);
-    expect((await boxOf(row)).height).toBeGreaterThanOrEqual(56);
+    expect((await boxOf(talk)).height).toBeGreaterThanOrEqual(56);
     await isReadable(page, "the list");
-    await pia.call("delete", { roomId, seqs: [2] });
-    await row.getByText("Message deleted").waitFor();
+    await pia.call("delete", { roomId: direct?.id ?? 0, seqs: [1] });
+    await talk.getByText("Message deleted").waitFor();
     // As on iOS, the page never hears of `contextmenu`.
     await page.evaluate(() => addEventListener("contextmenu", (it) => it.stopPropagation(), true));
     await longPress(row, ".name");

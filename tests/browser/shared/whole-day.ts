@@ -47,7 +47,8 @@ export function partsOf(page: Page) {
     item: (hasText: string): Locator => page.locator("[data-item]", { hasText }),
     message: (hasText: string): Locator => page.locator(".message:not(.unsent)", { hasText }),
     option: (name: string): Locator => page.getByRole("option", { name }),
-    rooms: page.locator('[data-section="rooms"] a.room'),
+    /** Those that folding hides. */
+    rooms: page.locator('[data-section="rooms"] a.room:not(:has(.mention, .addressed))'),
     target: page.locator(".message.target"),
   };
 }

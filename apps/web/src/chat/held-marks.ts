@@ -44,6 +44,16 @@ export class HeldMarks extends ObservableValue<readonly Batch[]> {
     return this.getSnapshot().reduce(afterBatch, room);
   }
 
+  /** How far the marks will take a room or thread; 0 = they don't cover it. */
+  heldTo(roomId: number, threadRootSeq: number): number {
+    const ends = this.getSnapshot().map((batch) => {
+      const room = batch.get(roomId);
+      const place = room && threadRootSeq > 0 ? followedThread(room, threadRootSeq) : room;
+      return room && place?.unreadCount ? room.lastSeq : 0;
+    });
+    return Math.max(0, ...ends);
+  }
+
   #send(batch: Batch): void {
     if (!this.getSnapshot().includes(batch)) return;
     const { reads, sync } = this.#chat;

@@ -121,6 +121,10 @@ export class ReadMarks extends Store {
     };
   }
 
+  isWatching(roomId: number, threadRootSeq: number): boolean {
+    return this.#watched.includes(keyOf(roomId, threadRootSeq));
+  }
+
   /** Clears unread counts for what the user has seen. Returns `room` itself if none change. */
   asSeen(room: Room): Room {
     if (room.unreadCount + room.threads.length === 0) return room;

@@ -1,9 +1,7 @@
 import {
   type ActivityItem,
-  type Message,
-  mentionsAccount,
+  type Inbox,
   ObservableValue,
-  type SeenMessage,
   SeenMessages,
 } from "@parley/client/browser";
 import { perChat } from "./per-chat.ts";
@@ -11,10 +9,8 @@ import { perChat } from "./per-chat.ts";
 /** The single messages that the user has seen ahead of their read positions. */
 export const seenOf = perChat(({ client, sync }) => new SeenMessages(client, sync));
 
-/** The inbox's unread items that a message itself does not show to be one: quotes and keywords. */
-export const listedOf = perChat(() => new ObservableValue<readonly ActivityItem[]>([]));
-
-export function seenMark(message: Message, accountId: number): SeenMessage {
-  const { roomId, threadRootSeq, seq } = message;
-  return { roomId, threadRootSeq, seq, mention: mentionsAccount(message, accountId) };
+/** The inbox's unread mentions, quotes and keywords. The inbox loads later, and fills this in. */
+class Listed extends ObservableValue<readonly ActivityItem[]> {
+  inbox: Inbox | undefined;
 }
+export const listedOf = perChat(() => new Listed([]));

@@ -9,7 +9,6 @@ const VIEWS = [
   "inbox",
   "mentions",
   "threads",
-  "catch-up",
   "later",
   "direct",
   "admin",
@@ -98,8 +97,8 @@ function here(): string {
 export function parse(path: string): Route {
   if (path.startsWith("/oauth/")) return { ...NO_ROOM, view: "oauth" };
   const [, name, screen] = /^\/([a-z-]+)(?:\/([a-z-]+(?:\/\d{1,15})?))?(?:\?|$)/.exec(path) ?? [];
-  // Mails and bookmarks of 0.3.0 lead to /activity.
-  const view = viewNamed(name === "activity" ? "inbox" : name);
+  // Mails and bookmarks of earlier releases lead to these two.
+  const view = viewNamed(name === "activity" || name === "catch-up" ? "inbox" : name);
   if (view !== undefined) return { ...NO_ROOM, view, ...(screen && { screen }) };
   const match = /^\/r\/(\d{1,15})(?:\/(\d{1,15}))?\/?(?:\?(.*))?$/.exec(path);
   const query = new URLSearchParams(match?.[3] ?? "");

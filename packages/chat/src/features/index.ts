@@ -68,6 +68,8 @@ import { THREADS_FEATURE } from "./messages/threads.ts";
 import { UNREAD_FEATURE } from "./messages/unread.ts";
 import { ACTIVITY_FEATURE } from "./notifications/activity.ts";
 import { DIGESTS_FEATURE } from "./notifications/digests.ts";
+import { INBOX_FEATURE } from "./notifications/inbox.ts";
+import { INBOX_MARKS_FEATURE } from "./notifications/inbox-marks.ts";
 import { MAIL_QUEUE_FEATURE } from "./notifications/mail-queue.ts";
 import { NOTIFICATIONS_FEATURE } from "./notifications/notifications.ts";
 import { PUSH_FEATURE } from "./notifications/push.ts";
@@ -125,6 +127,8 @@ const LISTED: readonly Feature[] = [
   NOTICES_FEATURE,
   SEEN_FEATURE,
   ACTIVITY_FEATURE,
+  INBOX_FEATURE,
+  INBOX_MARKS_FEATURE,
   PEOPLE_FEATURE,
   EDITING_FEATURE,
   BOTS_FEATURE,

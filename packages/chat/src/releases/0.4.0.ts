@@ -17,6 +17,8 @@ export const keepsResponseUrls = isOf040;
 export const letsEventsExceedScopes = isOf040;
 /** A bot that was a room's admin could delete anybody's message there. */
 export const letsBotsModerate = isOf040;
+/** A quote within a thread was not noted for the author whom it quotes. */
+export const ignoresQuotesInThreads = isOf040;
 /** Undoing an import left the topic and the settings that it had given to an existing room. */
 export const undoLeavesSettings = isOf040;
 /** Imports and their corrections ignored bots' holders, deactivations, ids and legal holds. */

@@ -119,6 +119,8 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("bob", "unread", {});
   await say("bob", "markSeen", { roomId, seqs: [2], seen: true });
   await say("bob", "listSeen", {});
+  await say("bob", "markInbox", { roomId, seqs: [2], unread: true });
+  await say("bob", "listInbox", {});
   await say("bob", "markRead", { roomId, seq: 2 });
   await say("bob", "unread", { consistency: Consistency.CONSISTENCY_LINEARIZABLE });
   await say("ann", "edit", { roomId, seq: 1, body: "uno", expectedVersion: 0 });

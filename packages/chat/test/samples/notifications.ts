@@ -21,6 +21,18 @@ import type { Samples } from "./sample.ts";
 export const samples = {
   listActivity: { calls: [{ byRole: EVERYBODY }] },
   listThreads: { calls: [{ byRole: EVERYBODY }] },
+  listInbox: { calls: [{ byRole: EVERYBODY }] },
+  markInbox: {
+    calls: [
+      { inRoom: ROOM_MEMBERS, request: ({ roomId }) => ({ roomId, seqs: [1], unread: true }) },
+    ],
+    command: {
+      roomId,
+      seqs: fc.array(fc.nat(12), { maxLength: 4 }),
+      unread: fc.boolean(),
+      requestId,
+    },
+  },
   queueDigest: { command: { accountId }, weight: RARE },
   setDigest: {
     calls: [{ byRole: EVERYBODY }],

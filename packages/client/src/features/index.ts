@@ -59,6 +59,14 @@ export {
   skippedBefore,
 } from "./notifications/activity.ts";
 export {
+  Inbox,
+  type InboxOptions,
+  type InboxState,
+  type InboxStatus,
+} from "./notifications/inbox.ts";
+export { type InboxFilterName, isSingleMessage } from "./notifications/inbox-pages.ts";
+export type { InboxRow } from "./notifications/inbox-rows.ts";
+export {
   isToldOf,
   type Listening,
   type Noticed,

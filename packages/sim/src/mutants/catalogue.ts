@@ -4,6 +4,7 @@ import { CLUSTER_MUTANTS } from "./cluster.ts";
 import { DISK_MUTANTS } from "./disks.ts";
 import { ELECTION_MUTANTS } from "./elections.ts";
 import { FILE_MUTANTS } from "./files.ts";
+import { INBOX_MUTANTS } from "./inboxes.ts";
 import { JOB_MUTANTS } from "./jobs.ts";
 import type { Mutant } from "./mutant.ts";
 import { QUIET_MUTANTS } from "./quiet.ts";
@@ -15,6 +16,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...ELECTION_MUTANTS,
   ...DISK_MUTANTS,
   ...CHAT_MUTANTS,
+  ...INBOX_MUTANTS,
   ...QUIET_MUTANTS,
   ...JOB_MUTANTS,
   ...FILE_MUTANTS,

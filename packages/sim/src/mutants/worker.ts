@@ -16,6 +16,7 @@ serve({
     hasRecords: false,
     restores: "none",
     elections: "none",
+    inboxes: "none",
     network: { regions: undefined },
     ...mutant.worlds,
   },

@@ -1,5 +1,6 @@
 // The peers' and the clients' transports as thin layers over the virtual network.
 import type { FrameSink } from "@parley/chat/service";
+import type { Transport } from "@parley/client";
 import type {
   IncomingLink,
   IncomingLinkEvents,
@@ -55,6 +56,25 @@ export function peerTransport(
     listen: listen(PEER_SERVICE),
     dialSnapshot: dial(SNAPSHOT_SERVICE),
     listenForSnapshots: listen(SNAPSHOT_SERVICE),
+  };
+}
+
+export function clientTransport(
+  network: Network,
+  machine: string,
+  process: VirtualProcess,
+): Transport {
+  return {
+    dial: (address, events) => {
+      const connection = network.dial(process, machine, machineOf(address), CLIENT_SERVICE, {
+        onOpen: () => events.onOpen(),
+        onFrame: (bytes) => events.onFrame(bytes),
+        onEnd: (end, detail) => events.onEnd(end, detail),
+        onDrain: () => {},
+      });
+      return { send: (frame) => void connection.send(frame), close: () => connection.close() };
+    },
+    addressOf: (node) => node.address,
   };
 }
 

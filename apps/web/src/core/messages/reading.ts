@@ -3,11 +3,11 @@
 // There is one marker, so it can't skip anything. It moves while the first unread message is on
 // screen, and on from there as the user scrolls. After a jump it waits until they come back, and
 // what is addressed to them on that screen is marked singly.
-import { followedThread, type Message, mentionsAccount } from "@parley/client/browser";
+import { followedThread, type Message, SINCE_0_4_0 } from "@parley/client/browser";
 import { useEffect, useEffectEvent, useRef, useState } from "react";
 import type { Chat } from "../../chat/chat.ts";
-import { listedOf, seenMark, seenOf } from "../../chat/seen.ts";
-import { serverNowMs, useChat } from "../../ui/chat-context.ts";
+import { listedOf } from "../../chat/seen.ts";
+import { serverNowMs, useChat, useSupport } from "../../ui/chat-context.ts";
 import { useStore } from "../../ui/hooks.ts";
 import type { ListPlace } from "../feature.ts";
 import type { Aim, Aiming } from "./aim.ts";
@@ -67,8 +67,7 @@ export function useReading(options: ReadingOptions) {
       if (isAtEnd) reads.seen(room.id, seq, threadRootSeq);
       else reads.passed(room.id, seq, threadRootSeq);
     }
-    if (mayRead && (isPast || marker === undefined))
-      markSingly(Math.max(screen.topSeq, from + 1), seq);
+    if (mayRead) markSingly(screen.topSeq, seq, isPast || !marker ? from : seq);
     if (isAtEnd && mayRead) endSeen.current = lastSeq;
     const { topSeq, offsetPx } = screen;
     const spot = isAtEnd ? { seq: lastSeq } : { seq: topSeq, offsetPx };
@@ -100,23 +99,24 @@ export function useReading(options: ReadingOptions) {
   return { unreadAt, readTo };
 }
 
-/** Marks what is in the inbox, among the messages of a range. Each is tried once in a visit. */
-function useSingleMarks({ room, messages }: ReadingOptions) {
-  const chat = useChat();
-  const listed = useStore(listedOf(chat)).filter(({ roomId }) => roomId === room.id);
+/**
+ * Marks the inbox's mentions among the messages of a range, unless the marker reads them by going
+ * to `readTo`. Each is tried once in a visit.
+ */
+function useSingleMarks({ room, threadRootSeq, messages }: ReadingOptions) {
+  const listed = listedOf(useChat());
+  const items = useStore(listed).filter(({ roomId }) => roomId === room.id);
+  const hasMarks = useSupport(SINCE_0_4_0) === "supported";
   const [tried] = useState(() => new Set<number>());
-  return (firstSeq: number, lastSeq: number): void => {
-    const seen = seenOf(chat);
-    if (room.role === 0 || !seen.isSupported) return;
-    const { accountId } = chat;
-    const isNew = ({ seq, authorId }: Message) =>
-      seq >= firstSeq && seq <= lastSeq && authorId !== accountId && !tried.has(seq);
-    const isAddressed = (one: Message) =>
-      mentionsAccount(one, accountId) ||
-      listed.some(({ unreadSeqs }) => unreadSeqs.includes(one.seq));
-    const found = messages.filter((one) => isNew(one) && isAddressed(one));
-    for (const { seq } of found) tried.add(seq);
-    seen.mark(found.map((one) => seenMark(one, accountId))).catch(() => {});
+  return (firstSeq: number, lastSeq: number, readTo: number): void => {
+    const seqs = items
+      .flatMap(({ unreadSeqs, needsMark }) => unreadSeqs.filter((seq) => needsMark || seq > readTo))
+      .filter((seq) => seq >= firstSeq && seq <= lastSeq && !tried.has(seq))
+      .filter((seq) => messages.some((one) => one.seq === seq));
+    if (!hasMarks || seqs.length === 0) return;
+    for (const seq of seqs) tried.add(seq);
+    const place = { roomId: room.id, threadRootSeq };
+    listed.inbox?.markRead({ ...place, unreadSeqs: [...new Set(seqs)] }).catch(() => {});
   };
 }
 

@@ -40,7 +40,6 @@ const SectionMenu = lazyPart(async () => (await import("./own-sections.tsx")).Se
 
 const RECENT_MAX = 6;
 const TITLES = {
-  forYou: "sidebar.forYou",
   starred: "sidebar.starred",
   rooms: "sidebar.rooms",
   direct: "sidebar.direct",
@@ -63,7 +62,7 @@ export const RoomList = memo(function RoomList({ openRoomId, run }: RoomListProp
   const isPhone = useIsPhone();
   const canArrange = useSupport(SINCE_0_3_0) !== "unsupported";
   const choose = (choice: Partial<Sidebar>) => run(() => client.call("updateSidebar", choice));
-  const fold = (name: Exclude<SectionName, "forYou">, folded: boolean) =>
+  const fold = (name: SectionName, folded: boolean) =>
     typeof name === "string"
       ? choose({ [FOLDS[name]]: folded })
       : run(() => client.call("saveSection", { sectionId: name, folded }));
@@ -97,14 +96,14 @@ export const RoomList = memo(function RoomList({ openRoomId, run }: RoomListProp
                   title={typeof name === "string" ? t(TITLES[name]) : plainName(own?.name ?? "")}
                   isFolded={isFolded}
                   hasUnread={folded.some(isUnread)}
-                  onFold={name !== "forYou" && canArrange ? () => fold(name, !isFolded) : undefined}
+                  onFold={canArrange ? () => fold(name, !isFolded) : undefined}
                 />
                 {own ? <SectionMenu section={own} /> : buttons[name]}
               </header>
               <Rows
                 rooms={rows}
                 openRoomId={openRoomId}
-                hasWords={isPhone && (name === "forYou" || name === "direct")}
+                hasWords={isPhone && name === "direct"}
                 onMenu={menu.open}
               />
               {name === "direct" && sections.older.length > 0 && (
@@ -154,7 +153,7 @@ function useSections(openRoomId: number, isAiming: boolean, listsAll: boolean) {
   const before = shown.current;
   const isHeld = isAiming && before?.sidebar === sidebar && before.chosen === chosen;
   const listing = { rooms: sorted, sidebar, openRoomId, isDrafted, recentIds };
-  const sections = arrange(listing, before?.sections, isHeld);
+  const sections = arrange(listing, isHeld ? before?.sections : undefined);
   useLayoutEffect(() => {
     shown.current = { sections, sidebar, chosen };
   });

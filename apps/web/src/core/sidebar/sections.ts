@@ -2,7 +2,7 @@
 import { addressedIn, isClosed, type Room, type Sidebar } from "@parley/client/browser";
 import { compareNames, isDirect, isUnread, roomName } from "../../ui/format.ts";
 
-/** The choices that fold the usual sections. "For you" has none. */
+/** The choices that fold the usual sections. */
 export const FOLDS = {
   starred: "starredFolded",
   rooms: "roomsFolded",
@@ -10,7 +10,7 @@ export const FOLDS = {
 } as const;
 
 /** A number is the id of one of the user's own. */
-export type SectionName = "forYou" | keyof typeof FOLDS | number;
+export type SectionName = keyof typeof FOLDS | number;
 
 export interface Listing {
   /** In the order wanted within each section. */
@@ -60,40 +60,35 @@ function emptySections({ sidebar, recentIds }: Listing): Map<SectionName, Sectio
   const usual = (name: keyof typeof FOLDS) => ({ name, isFolded: sidebar[FOLDS[name]] });
   const own = sidebar.own?.sections.map(({ id, folded }) => ({ name: id, isFolded: folded })) ?? [];
   const last = recentIds ? [usual("direct"), usual("rooms")] : [usual("rooms"), usual("direct")];
-  const all = [{ name: "forYou" as const, isFolded: false }, usual("starred"), ...own, ...last];
+  const all = [usual("starred"), ...own, ...last];
   return new Map(all.map((one) => [one.name, { ...one, rows: [], folded: [] }]));
 }
 
 /**
- * Rooms with something addressed to the user come first, but the open room stays in the section
- * that it had `before`. While `isHeld`, somebody is aiming at a row: then every row stays, and only
- * a new or addressed room is added, at the end of its usual section.
+ * The open room, and those with something addressed to the user, are never folded or hidden. With
+ * `held`, somebody is aiming at one of those rows: then each stays, and only a new or addressed
+ * room is added, at the end of its section.
  */
-export function arrange(listing: Listing, before?: Sections, isHeld = false): Sections {
+export function arrange(listing: Listing, held?: Sections): Sections {
   const { rooms, sidebar, openRoomId, isDrafted, recentIds } = listing;
-  const mayStay = ({ id }: Room) => isHeld || id === openRoomId;
-  const placed = (before?.all ?? []).flatMap(({ name, rows }) =>
-    rows.filter(mayStay).map(({ id }) => ({ id, name })),
-  );
   const isQuiet = (room: Room) => !room.starred && !isUnread(room) && !isDrafted(room.id);
-  const was = new Map(placed.map(({ id, name }, at) => [id, { name, at }]));
-  const idsOut = (some: readonly Room[] = []) => new Set(isHeld ? some.map(({ id }) => id) : []);
-  const staysOut = idsOut(before?.all.flatMap(({ folded }) => folded).concat(before.quiet));
-  const staysOlder = idsOut(before?.older);
+  const places = new Map(held?.all.flatMap(({ rows }) => rows).map(({ id }, at) => [id, at]));
+  const idsOf = (some: readonly Room[] = []) => new Set(some.map(({ id }) => id));
+  const staysOut = idsOf(held?.all.flatMap(({ folded }) => folded).concat(held.quiet));
+  const staysOlder = idsOf(held?.older);
   const isOlder = (room: Room) =>
     staysOlder.has(room.id) || (recentIds?.has(room.id) === false && isQuiet(room));
   const filed = new Map(
     sidebar.own?.sections.flatMap(({ id, roomIds }) => roomIds.map((roomId) => [roomId, id])),
   );
-  const [sections, quiet, older] = [emptySections(listing), [] as Room[], [] as Room[]];
+  const sections = emptySections(listing);
+  const quiet: Room[] = [];
+  const older: Room[] = [];
   const list = (name: SectionName, room: Room) => sections.get(name)?.rows.push(room);
   for (const room of rooms) {
     const usual = isDirect(room) ? "direct" : "rooms";
     const home = room.starred ? "starred" : (filed.get(room.id) ?? usual);
-    const kept = was.get(room.id)?.name;
-    if (kept !== undefined) list(kept === "forYou" ? kept : home, room);
-    else if (addressedIn(room) > 0) list(isHeld ? home : "forYou", room);
-    else if (room.id === openRoomId) list(home, room);
+    if (places.has(room.id) || addressedIn(room) > 0 || room.id === openRoomId) list(home, room);
     else if (!isInUse(room, sidebar) && !isDrafted(room.id)) continue;
     else if (sections.get(home)?.isFolded) sections.get(home)?.folded.push(room);
     else if ((sidebar.quietHidden && isQuiet(room)) || staysOut.has(room.id)) quiet.push(room);
@@ -101,9 +96,8 @@ export function arrange(listing: Listing, before?: Sections, isHeld = false): Se
     else list(home, room);
   }
   const all = [...sections.values()];
-  all[0]?.rows.sort((one, other) => Number(isDirect(other)) - Number(isDirect(one)));
-  if (isHeld) {
-    const placeOf = ({ id }: Room) => was.get(id)?.at ?? was.size;
+  if (held) {
+    const placeOf = ({ id }: Room) => places.get(id) ?? places.size;
     for (const { rows } of all) rows.sort((one, other) => placeOf(one) - placeOf(other));
   }
   return { all, quiet, older };

@@ -8,7 +8,6 @@ export const { english, t, rich, unfilled } = catalogue({
   "sidebar.directTab": "Direct",
   "sidebar.skip": "Skip to content",
   "sidebar.options": "Sidebar options",
-  "sidebar.forYou": "For you",
   "sidebar.starred": "Starred",
   "sidebar.rooms": "Rooms",
   "sidebar.newRoom": "New room",
@@ -58,7 +57,7 @@ export const { english, t, rich, unfilled } = catalogue({
   "sidebar.markedRead": "Marked {room} as read.",
   "sidebar.markedAllRead":
     "{count, plural, one {Marked # room as read.} other {Marked # rooms as read.}}",
-  "sidebar.allRead": "You're all caught up.",
+  "sidebar.allRead": "No unread rooms.",
   "sidebar.noOtherUnread": "No other unread rooms.",
 
   "sidebar.moreUnread": "More unread",

@@ -16,7 +16,7 @@ export {
   storeMessage,
   validateBody,
 } from "./messages.ts";
-export { additionOf, NOTICES, type NoticeRow } from "./notices.ts";
+export { additionOf, NOTICES, type NoticeRow, tellActivityRead } from "./notices.ts";
 export {
   checkChoice,
   checkPoll,
@@ -36,7 +36,7 @@ export {
   NEXT_DUE,
 } from "./scheduled-store.ts";
 export { recentWith } from "./search.ts";
-export { seenBy } from "./seen.ts";
+export { checkMarkedSeqs, seenBy, setSeen } from "./seen.ts";
 export {
   activeFollow,
   changeFollow,

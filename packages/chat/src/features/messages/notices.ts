@@ -1,5 +1,6 @@
 // What is addressed to an account, where no other table leads from that account to it: quoting
 // replies, reactions, and being added to a room. activity.ts lists them. A plain send is not here.
+
 import {
   ActivityRead,
   type Addition,
@@ -12,6 +13,7 @@ import {
 import { ensure, isWhole } from "../../checks.ts";
 import { erasedWithAccount, type Feature } from "../../feature.ts";
 import { write } from "../../operation.ts";
+import { ignoresQuotesInThreads } from "../../releases/0.4.0.ts";
 import { query } from "../../sql/database.ts";
 import { int, rowId, Table } from "../../sql/table.ts";
 import { isDirect } from "../../state/access.ts";
@@ -21,7 +23,7 @@ import type { MemberRow, MessageRow, RoomRow } from "../../state/tables.ts";
 import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
 import { quotedBy } from "./quoted.ts";
 
-/** Messages that quote the account. They are unread by the room's read position. */
+/** Messages that quote the account. They are unread by the position in their room or thread. */
 const QUOTES = new Table("quotes", {
   tag: 40,
   keyLength: 3,
@@ -101,8 +103,8 @@ function isTold(
 }
 
 /**
- * A direct message, a reply in a thread and a mention are listed as such, and only once. The room's
- * copy of a reply quotes the thread's root, whose author has the reply itself.
+ * A direct message and a mention are listed as such, but `@room` in a thread only for followers.
+ * The room's copy of a reply quotes the thread's root, whose author has the reply itself.
  */
 export function noteQuote(
   context: ApplyContext,
@@ -111,7 +113,8 @@ export function noteQuote(
   called: MentionList | undefined,
 ): void {
   const { id: messageId, roomId, seq, authorId, threadRootSeq } = reply;
-  if (isDirect(room) || threadRootSeq > 0 || called?.room || isRoomCopy(reply)) return;
+  if (isDirect(room) || isRoomCopy(reply)) return;
+  if (threadRootSeq > 0 ? ignoresQuotesInThreads(context.state) : called?.room) return;
   const accountId = quotedBy(context.state, reply);
   if (called?.accountIds.includes(accountId)) return;
   if (!isTold(context, roomId, accountId, authorId)) return;

@@ -1,6 +1,6 @@
 // Single messages that an account has seen, ahead of its read position. So a mention among a
 // hundred unread messages can be dealt with, and the others stay unread.
-import { LIMITS, type SeenMessage } from "@parley/protocol";
+import { LIMITS, type MarkSeenRequest, type SeenMessage } from "@parley/protocol";
 import { checkRoomId, checkSeq, ensure } from "../../checks.ts";
 import { erasedWithAccount, type Feature } from "../../feature.ts";
 import { notSweptWithRoom } from "../../life-cycle.ts";
@@ -32,33 +32,42 @@ const IS_MENTION = scalar(
 const markSeen = write("markSeen", {
   since: STATE_VERSION_0_4_0,
   costUs: 5_000,
-  check(command) {
-    const { activityUnreadMax: max } = LIMITS;
-    checkRoomId(command);
-    ensure(command.seqs.length <= max, `Name at most ${max} messages.`);
-    for (const seq of command.seqs) checkSeq(seq, 1);
-  },
+  check: checkMarkedSeqs,
   retryKey: ({ roomId, seqs, seen }) => [roomId, seqs.join(), seen],
-  apply(context, account, { roomId, seqs, seen }) {
-    const { db, state, revision } = context;
-    const { id: accountId } = account;
-    membershipOf(context, roomId, account);
-    let isChanged = false;
-    for (const seq of new Set(seqs)) {
-      const before = db.all(SEEN.byKey, accountId, roomId, seq);
-      if (seen === before.length > 0) continue;
-      const [authorId = accountId, threadRootSeq = 0] = db.get(MESSAGE, roomId, seq) ?? [];
-      const row = { accountId, roomId, seq, threadRootSeq, revision };
-      if (!seen) db.delete(SEEN, before);
-      else if (authorId !== accountId && counts(state, row)) db.insert(SEEN, row);
-      else continue;
-      isChanged = true;
-    }
-    if (!isChanged) return;
-    tidy(context, accountId);
-    tellActivityRead(context, accountId);
+  apply(context, account, command) {
+    membershipOf(context, command.roomId, account);
+    if (setSeen(context, account.id, command)) tellActivityRead(context, account.id);
   },
 });
+
+export function checkMarkedSeqs(command: Pick<MarkSeenRequest, "roomId" | "seqs">): void {
+  const { activityUnreadMax: max } = LIMITS;
+  checkRoomId(command);
+  ensure(command.seqs.length <= max, `Name at most ${max} messages.`);
+  for (const seq of command.seqs) checkSeq(seq, 1);
+}
+
+/** Returns whether any mark has changed. */
+export function setSeen(
+  context: ApplyContext,
+  accountId: number,
+  { roomId, seqs, seen }: Omit<MarkSeenRequest, "requestId">,
+): boolean {
+  const { db, state, revision } = context;
+  let isChanged = false;
+  for (const seq of new Set(seqs)) {
+    const before = db.all(SEEN.byKey, accountId, roomId, seq);
+    if (seen === before.length > 0) continue;
+    const [authorId = accountId, threadRootSeq = 0] = db.get(MESSAGE, roomId, seq) ?? [];
+    const row = { accountId, roomId, seq, threadRootSeq, revision };
+    if (!seen) db.delete(SEEN, before);
+    else if (authorId !== accountId && counts(state, row)) db.insert(SEEN, row);
+    else continue;
+    isChanged = true;
+  }
+  if (isChanged) tidy(context, accountId);
+  return isChanged;
+}
 
 const listSeen = read("listSeen", {
   answer: (context, { id }) => ({

@@ -7,7 +7,7 @@ import { activeFollow, quotedBy, recentWith } from "../messages/index.ts";
 import type { Asker, Hit } from "./activity-sources.ts";
 import { notificationSettingsOf } from "./notifications.ts";
 
-const RECENT_MS = 30 * 86_400_000;
+export const RECENT_MS = 30 * 86_400_000;
 const HITS_MAX = 50;
 
 /** A room without its threads, or a thread that the account does not follow. */
@@ -19,27 +19,34 @@ export interface KeywordPlace {
   readonly unread: Hit[];
 }
 
-export function keywordPlaces(context: ReadContext, asker: Asker): KeywordPlace[] {
-  const { accountId, blocked, seen } = asker;
+/** Others' messages in the rooms that are neither direct nor muted, newest first. */
+export function messagesWithKeywords(context: ReadContext, asker: Asker): Message[] {
+  const { accountId, blocked } = asker;
   const { keywords } = notificationSettingsOf(context, accountId).settings;
   if (keywords.length === 0) return [];
   const heard = context.db
     .all(OWN_ROOMS, accountId, 0)
     .filter(([member, room]) => !member.muted && !isDirect(room));
-  const members = new Map(heard.map(([member]) => [member.roomId, member]));
   const rooms = new Map(heard.map(([{ roomId, joinedRevision }]) => [roomId, joinedRevision]));
   const sinceMs = Math.max(0, context.time.dateMs - RECENT_MS);
   const found = keywords.flatMap((one) => recentWith(context, one, { rooms, sinceMs }, HITS_MAX));
+  return [...new Map(found.sort((x, y) => y.id - x.id).map(byId)).values()]
+    .filter(({ authorId }) => authorId !== accountId && !blocked.includes(authorId))
+    .filter((one) => rooms.has(one.roomId) && !one.imported && hasKeyword(one, keywords));
+}
+
+export function keywordPlaces(context: ReadContext, asker: Asker): KeywordPlace[] {
+  const { accountId, seen } = asker;
   const places = new Map<string, KeywordPlace>();
-  for (const message of new Map(found.sort((x, y) => y.id - x.id).map(byId)).values()) {
-    const { id, seq, roomId, threadRootSeq, authorId } = message;
-    const member = members.get(roomId);
-    if (member === undefined || authorId === accountId || blocked.includes(authorId)) continue;
+  for (const message of messagesWithKeywords(context, asker)) {
+    const { id, seq, roomId, threadRootSeq } = message;
+    const member = context.memberRow(roomId, accountId);
+    if (member === undefined) continue;
     const isListedOtherwise =
       threadRootSeq > 0
         ? activeFollow(context, member, threadRootSeq) !== undefined
         : isMentioned(message, accountId) || quotedBy(context, message) === accountId;
-    if (isListedOtherwise || message.imported || !hasKeyword(message, keywords)) continue;
+    if (isListedOtherwise) continue;
     const key = `${roomId} ${threadRootSeq}`;
     const place = places.get(key) ?? { roomId, threadRootSeq, newest: { id, seq }, unread: [] };
     places.set(key, place);

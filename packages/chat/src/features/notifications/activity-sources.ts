@@ -14,6 +14,8 @@ export interface Asker {
   readonly blocked: readonly number[];
   /** The seqs that are marked as seen, by room. */
   readonly seen: ReadonlyMap<number, readonly number[]>;
+  /** Messages that are no hits because they are listed otherwise, by room. */
+  readonly omitted?: ReadonlyMap<number, readonly Hit[]>;
 }
 
 export function askerOf(rows: Rows, account: AccountRow): Asker {
@@ -54,7 +56,7 @@ function placesOf(columns: string, rest: string): Query<Place> {
 }
 
 /** CROSS JOIN fixes the order of the loops, so that they begin with the account's own rows. */
-function roomsWhere(condition: string, newestSeq: string): Query<Place> {
+export function roomsWhere(condition: string, newestSeq: string): Query<Place> {
   return placesOf(
     "0, m.read_seq",
     `FROM members m CROSS JOIN rooms r ON r.id = m.room_id
@@ -76,19 +78,19 @@ function threadsWhere(condition: string): Query<Place> {
   );
 }
 
-const newestIn = (table: string, account: string): string =>
+export const newestIn = (table: string, account: string): string =>
   `SELECT max(seq) FROM ${table} WHERE account_id = ${account} AND room_id = m.room_id`;
 
 /**
  * Newest first, by the index of the table `n`. Among unread messages it steps over all that are not
  * shown, so that none is missed. Among read ones these count towards the limit.
  */
-function hitsIn(from: string, condition: string): HitQuery {
+function hitsIn(from: string, condition: string, shownIf = "true"): HitQuery {
   const message = from === "messages" ? "n" : "m";
   const join = from === "messages" ? "" : "CROSS JOIN messages m ON m.id = n.message_id";
   const isShown = `${message}.thread_root_seq = ?3 AND ${message}.deleted = 0
     AND ${message}.author_id <> ?1 AND ${message}.author_id NOT IN (SELECT value FROM json_each(?6))
-    AND n.seq NOT IN (SELECT value FROM json_each(?7))`;
+    AND n.seq NOT IN (SELECT value FROM json_each(?7)) AND ${shownIf}`;
   return query(
     `SELECT ${message}.id, n.seq, ${isShown} FROM ${from} n ${join}
      WHERE ${condition} AND n.room_id = ?2 AND n.seq <= ?4 AND (n.seq <= ?5 OR ${isShown})
@@ -117,16 +119,29 @@ export const ALL_THREADS: Source = {
   hits: hitsIn("messages", IN_THREAD),
 };
 
+const CONVERSATIONS: Source = {
+  kind: ActivityKind.ACTIVITY_KIND_DIRECT,
+  places: roomsWhere(
+    IS_HEARD_WHOLE,
+    "SELECT max(last_seq) FROM senders WHERE room_id = m.room_id AND account_id <> ?1",
+  ),
+  hits: hitsIn("messages", "true"),
+};
+const HEARD_THREADS: Source = { ...ALL_THREADS, places: threadsWhere("m.muted = 0") };
+
+const IS_NO_MENTION = `NOT EXISTS (
+    SELECT 1 FROM mentions WHERE account_id IN (0, ?1) AND room_id = ?2 AND seq = n.seq)
+  AND NOT EXISTS (SELECT 1 FROM quotes WHERE account_id = ?1 AND room_id = ?2 AND seq = n.seq)`;
+
+/** For the inbox, where mentions and quotes are items of their own. */
+export const WITHOUT_MENTIONS: readonly Source[] = [
+  { ...CONVERSATIONS, hits: hitsIn("messages", "true", IS_NO_MENTION) },
+  { ...HEARD_THREADS, hits: hitsIn("messages", IN_THREAD, IS_NO_MENTION) },
+];
+
 /** No message is a hit of two of them. */
 export const SOURCES: readonly Source[] = [
-  {
-    kind: ActivityKind.ACTIVITY_KIND_DIRECT,
-    places: roomsWhere(
-      IS_HEARD_WHOLE,
-      "SELECT max(last_seq) FROM senders WHERE room_id = m.room_id AND account_id <> ?1",
-    ),
-    hits: hitsIn("messages", "true"),
-  },
+  CONVERSATIONS,
   ...MENTIONED.map(({ kind, account }) => ({
     kind,
     places: roomsWhere(`NOT (${IS_HEARD_WHOLE})`, newestIn("mentions", account)),
@@ -137,7 +152,7 @@ export const SOURCES: readonly Source[] = [
     places: roomsWhere("m.muted = 0", newestIn("quotes", "?1")),
     hits: hitsIn("quotes", "n.account_id = ?1"),
   },
-  { ...ALL_THREADS, places: threadsWhere("m.muted = 0") },
+  HEARD_THREADS,
   ...THREAD_MENTIONS,
 ];
 
@@ -152,7 +167,8 @@ export function* hitsOf(
   skipped: readonly number[] = [],
 ): Generator<Hit, undefined> {
   const { roomId, threadRootSeq, newestSeq, readSeq, joinedRevision } = place;
-  const leftOut = [asker.blocked, skipped].map((list) => JSON.stringify(list));
+  const omitted = asker.omitted?.get(roomId)?.map(({ seq }) => seq) ?? [];
+  const leftOut = [asker.blocked, [...skipped, ...omitted]].map((list) => JSON.stringify(list));
   const values = [asker.accountId, roomId, threadRootSeq, newestSeq, readSeq, ...leftOut];
   for (const [id, seq, isShown] of asker.rows.db.iterate(hits, ...values)) {
     if (id < joinedRevision) return;

@@ -32,21 +32,21 @@ const { ACTIVITY_KIND_DIRECT: DIRECT, ACTIVITY_KIND_KEYWORD: KEYWORD } = Activit
 /**
  * An item's rank is its part of the list plus the revision that it is about. Higher comes first.
  */
-const READ = 0;
-const UNREAD_NOTICE = 2 ** 50;
-const UNREAD_MESSAGE = 2 * UNREAD_NOTICE;
+export const READ = 0;
+export const UNREAD_NOTICE = 2 ** 50;
+export const UNREAD_MESSAGE = 2 * UNREAD_NOTICE;
 
 const MESSAGES_SHOWN_MAX = 3;
 const REACTED_MESSAGES_MAX = 100;
 
-/** What may become an item. Each step costs more than the one before, and fewer take it. */
-interface Candidate {
+/** What may become items. Each step costs more than the one before, and fewer take it. */
+export interface Candidate {
   readonly rankMax: number;
-  /** Undefined if there is nothing to show after all. */
-  find(): Found | undefined;
+  /** By rank, and perhaps nothing after all. It may leave out the ranks from `before` on. */
+  find(before: number): Iterable<Found>;
 }
 
-interface Found {
+export interface Found {
   readonly rank: number;
   item(): Partial<ActivityItem>;
 }
@@ -86,10 +86,7 @@ const listActivity = read("listActivity", {
     const messages = SOURCES.filter(({ kind }) => isWanted(kind)).flatMap((source) =>
       context.db.all(source.places, account.id).map((place) => addressed(asker, source, place)),
     );
-    const notices = [
-      ...(isWanted(ADDED) ? context.db.all(ADDITIONS, account.id) : []),
-      ...(isWanted(REACTION) ? context.db.all(REACTED, account.id) : []),
-    ].flatMap(([notice, member]) => noticed(asker, notice, member) ?? []);
+    const notices = noticeCandidates(asker, isWanted);
     const places = kinds.includes(KEYWORD) ? keywordPlaces(context, asker) : [];
     const candidates = [...messages, ...notices, ...places.map((one) => withKeyword(asker, one))];
     return pageOf(["activity", account.id, kinds.join()], request, candidates);
@@ -105,7 +102,7 @@ const listThreads = read("listThreads", {
   },
 });
 
-function pageOf(
+export function pageOf(
   name: readonly (string | number)[],
   request: PageRequest,
   candidates: Candidate[],
@@ -114,16 +111,30 @@ function pageOf(
   const list = [...name, Number(request.unreadOnly)];
   const before = Number(positionOf(list, request.pageToken) || Number.MAX_SAFE_INTEGER);
   const rankMin = request.unreadOnly ? UNREAD_NOTICE : READ;
-  /** By rank. One more than a page shows whether another follows. */
-  const best: Found[] = [];
-  for (const candidate of candidates.sort((x, y) => y.rankMax - x.rankMax)) {
-    if (candidate.rankMax < (best[size]?.rank ?? rankMin)) break;
-    const found = candidate.find();
-    if (found === undefined || found.rank >= before || found.rank < rankMin) continue;
-    best.splice(best.findLastIndex(({ rank }) => rank > found.rank) + 1, 0, found);
-  }
+  // One more than a page shows whether another follows.
+  const best = bestOf(candidates, size + 1, rankMin, before);
   const [page, nextPageToken] = cutPage(list, best, size, ({ rank }) => rank);
   return { items: page.map((found) => messageOf(ActivityItem, found.item())), nextPageToken };
+}
+
+/** Those with the highest ranks in a range, the highest first. */
+export function bestOf(
+  candidates: Candidate[],
+  count: number,
+  rankMin: number,
+  before = Number.MAX_SAFE_INTEGER,
+): Found[] {
+  const best: Found[] = [];
+  const isTooLow = (rank: number) => rank < (best[count - 1]?.rank ?? rankMin);
+  for (const candidate of candidates.sort((x, y) => y.rankMax - x.rankMax)) {
+    if (isTooLow(candidate.rankMax)) break;
+    for (const found of candidate.find(before)) {
+      if (isTooLow(found.rank)) break;
+      if (found.rank >= before) continue;
+      best.splice(best.findLastIndex(({ rank }) => rank > found.rank) + 1, 0, found);
+    }
+  }
+  return best.slice(0, count);
 }
 
 // ---- Messages
@@ -132,13 +143,13 @@ function rankMaxOf({ newestSeq, newestId, readSeq }: Place): number {
   return (newestSeq > readSeq ? UNREAD_MESSAGE : READ) + newestId;
 }
 
-function addressed(asker: Asker, source: Source, place: Place): Candidate {
+export function addressed(asker: Asker, source: Source, place: Place): Candidate {
   const { kind } = source;
   const itemWith = (newest: Hit) => () => {
     const unread = [...unreadHits(asker, source, place)];
     // Later replies must not hide a mention.
     const mentions =
-      kind === ALL_THREADS.kind && unread.length > MESSAGES_SHOWN_MAX
+      source.hits === ALL_THREADS.hits && unread.length > MESSAGES_SHOWN_MAX
         ? THREAD_MENTIONS.flatMap((one) => [...unreadHits(asker, one, place)].slice(-1))
         : [];
     return { kind, ...itemOf(asker, place, [newest, ...mentions], unread) };
@@ -147,9 +158,9 @@ function addressed(asker: Asker, source: Source, place: Place): Candidate {
     rankMax: rankMaxOf(place),
     find() {
       const [unread] = unreadHits(asker, source, place);
-      if (unread) return { rank: UNREAD_MESSAGE + unread.id, item: itemWith(unread) };
+      if (unread) return [{ rank: UNREAD_MESSAGE + unread.id, item: itemWith(unread) }];
       const [newest] = hitsOf(asker, source, place);
-      return newest && { rank: READ + newest.id, item: itemWith(newest) };
+      return newest ? [{ rank: READ + newest.id, item: itemWith(newest) }] : [];
     },
   };
 }
@@ -159,19 +170,19 @@ function withKeyword(asker: Asker, place: KeywordPlace): Candidate {
   const [newest = place.newest] = unread;
   const rank = (unread.length > 0 ? UNREAD_MESSAGE : READ) + newest.id;
   const item = () => ({ kind: KEYWORD, ...itemOf(asker, place, [newest], unread) });
-  return { rankMax: rank, find: () => ({ rank, item }) };
+  return { rankMax: rank, find: () => [{ rank, item }] };
 }
 
 /** Unlike in the activity, a thread is listed without others' replies, until it is empty. */
-function followed(asker: Asker, place: Place): Candidate {
+export function followed(asker: Asker, place: Place): Candidate {
   return {
     rankMax: rankMaxOf(place),
-    find() {
-      const found = addressed(asker, ALL_THREADS, place).find();
-      if (found !== undefined && found.rank > UNREAD_MESSAGE) return found;
+    find(before) {
+      const [found] = addressed(asker, ALL_THREADS, place).find(before);
+      if (found !== undefined && found.rank > UNREAD_MESSAGE) return [found];
       const root = asker.rows.db.get(MESSAGE, place.roomId, place.threadRootSeq)?.row;
-      if (root?.deleted && !hasReplies(asker.rows, root)) return undefined;
-      return { rank: READ + place.newestId, item: () => quietThread(asker, place) };
+      if (root?.deleted && !hasReplies(asker.rows, root)) return [];
+      return [{ rank: READ + place.newestId, item: () => quietThread(asker, place) }];
     },
   };
 }
@@ -190,7 +201,12 @@ function quietThread(asker: Asker, place: Place): Partial<ActivityItem> {
 type Where = Pick<Place, "roomId" | "threadRootSeq">;
 
 /** It shows `foremost`, and as many of `unread` as fit. Both begin with the newest. */
-function itemOf(asker: Asker, place: Where, foremost: Hit[], unread: Hit[]): Partial<ActivityItem> {
+export function itemOf(
+  asker: Asker,
+  place: Where,
+  foremost: Hit[],
+  unread: Hit[],
+): Partial<ActivityItem> {
   const first = unread.length < LIMITS.activityUnreadMax ? unread.slice(-1) : [];
   const wanted = new Set([...foremost, ...first, ...unread].map(({ seq }) => seq));
   const messages = [...wanted]
@@ -230,20 +246,31 @@ function visibleMessage(
 
 // ---- Reactions and additions
 
+export function noticeCandidates(
+  asker: Asker,
+  isWanted: (kind: ActivityKind) => boolean = () => true,
+): Candidate[] {
+  const { rows, accountId } = asker;
+  return [
+    ...(isWanted(ADDED) ? rows.db.all(ADDITIONS, accountId) : []),
+    ...(isWanted(REACTION) ? rows.db.all(REACTED, accountId) : []),
+  ].flatMap(([notice, member]) => noticed(asker, notice, member) ?? []);
+}
+
 function noticed(asker: Asker, notice: NoticeRow, member: MemberRow): Candidate | undefined {
   const { roomId, seq, revision, atMs } = notice;
   if (member.role === 0 || member.muted || revision < member.joinedRevision) return undefined;
   // Whoever has read something in the room knows that they are in it.
   const isUnread = revision > notice.readRevision && (seq > 0 || member.readRevision === 0);
   const rank = (isUnread ? UNREAD_NOTICE : READ) + revision;
-  const find = (): Found | undefined => {
+  const find = (): Found[] => {
     const message = visibleMessage(asker, roomId, seq);
-    if (seq > 0 && message === undefined) return undefined;
+    if (seq > 0 && message === undefined) return [];
     const reacting = message?.reactions.flatMap(({ accountIds }) => accountIds) ?? [];
     const [actorId, ...others] = [...new Set([notice.actorId, ...reacting])].filter(
       (id) => id !== asker.accountId && !asker.blocked.includes(id),
     );
-    if (actorId === undefined) return undefined;
+    if (actorId === undefined) return [];
     const item = (): Partial<ActivityItem> => ({
       kind: message ? REACTION : ADDED,
       roomId,
@@ -256,7 +283,7 @@ function noticed(asker: Asker, notice: NoticeRow, member: MemberRow): Candidate 
       actor: authorName(asker.rows.account(actorId)),
       otherActors: others.length,
     });
-    return { rank, item };
+    return [{ rank, item }];
   };
   return { rankMax: rank, find };
 }

@@ -1,5 +1,6 @@
 // The lists of what is addressed to an account, and of its threads. The servers make them, so a
 // list does not apply events. It loads itself again after one that may concern it.
+
 import {
   type ActivityItem,
   ActivityKind,
@@ -15,6 +16,7 @@ import {
 import type { ParleyClient } from "../../client.ts";
 import { platformClock } from "../../platform.ts";
 import type { Clock } from "../../ports.ts";
+import { knownSupportFor, supportFor, type VersionSource } from "../../state-version.ts";
 import type { EventFeed } from "../../views/event-feed.ts";
 import { type Observable, ObservableValue } from "../../views/observable.ts";
 import { Alarm } from "../../waiting.ts";
@@ -74,12 +76,15 @@ export function activityKey({
   return `${kind}:${roomId}:${noticeId > 0 ? (messages[0]?.seq ?? 0) : threadRootSeq}`;
 }
 
-/** The kinds to ask ListActivity for: these, or else all, and keywords if the servers list them. */
+/**
+ * The kinds to ask ListActivity for: these, or else all, and keywords if the servers list them.
+ * Await `knownSupportFor` first.
+ */
 export function kindsWithKeywords(
-  { stateVersion }: Pick<ParleyClient, "stateVersion">,
+  client: VersionSource,
   kinds: readonly ActivityKind[] = [],
 ): ActivityKind[] {
-  if (stateVersion < SINCE_0_4_0) return [...kinds];
+  if (supportFor(client, SINCE_0_4_0) !== "supported") return [...kinds];
   return [...(kinds.length > 0 ? kinds : ALL_BUT_KEYWORDS), ActivityKind.ACTIVITY_KIND_KEYWORD];
 }
 
@@ -150,6 +155,7 @@ export class ActivityList extends ObservableValue<ActivityPages> {
 
   async #ask(): Promise<{ items: ActivityItem[]; hasMore: boolean; isStale: boolean }> {
     const { client, isThreads, unreadOnly = false } = this.#options;
+    if (this.#options.settings) await knownSupportFor(client, SINCE_0_4_0, this.#closing.signal);
     const kinds = this.#kinds();
     const options = { signal: this.#closing.signal };
     // An item that changes between two pages may be in both.

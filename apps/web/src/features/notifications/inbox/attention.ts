@@ -1,4 +1,4 @@
-// The tab's title and the installed app's badge count what is addressed to the user. The tab's icon
+// The tab's title and the installed app's badge count the inbox's unread rows. The tab's icon
 // has a dot for anything unread.
 import { useEffect } from "react";
 import { brand } from "../../../chat/team.ts";
@@ -6,16 +6,13 @@ import { useChat, useRooms } from "../../../ui/chat-context.ts";
 import { isUnread, placeName } from "../../../ui/format.ts";
 import { useStore } from "../../../ui/hooks.ts";
 import { useRoute, type ViewName } from "../../../ui/route.ts";
+import { shownCount, useInbox } from "./state.ts";
 import { t } from "./texts.ts";
-import { useWaiting } from "./waiting.ts";
-
-const SHOWN_MAX = 999;
 
 const VIEW_TITLES = {
   inbox: "inbox.title",
   mentions: "inbox.title",
   threads: "inbox.title",
-  "catch-up": "inbox.title",
   later: "title.later",
   direct: "title.direct",
   admin: "title.admin",
@@ -30,11 +27,11 @@ export function Attention() {
   const room = rooms.find(({ id }) => id === roomId);
   const place = view ? t(VIEW_TITLES[view]) : room && placeName(room, accountId);
   const team = useStore(brand).name;
-  const addressed = useWaiting().count;
+  const addressed = useInbox().badge;
   const hasUnread = rooms.some(isUnread);
   useEffect(() => {
     const title = place ? t("title.place", { place, team }) : team;
-    const count = addressed > SHOWN_MAX ? `${SHOWN_MAX}+` : addressed;
+    const count = shownCount(addressed);
     document.title = addressed === 0 ? title : t("title.counted", { count, title });
   }, [place, addressed, team]);
   useEffect(() => showBadge(addressed), [addressed]);

@@ -2,7 +2,7 @@ import type { DeferredAdditions } from "../../../core/feature.ts";
 import { Attention } from "./attention.ts";
 import { FirstScreen } from "./first-screen.tsx";
 import { SHORTCUTS } from "./keys.ts";
-import { ReadAddition } from "./waiting.ts";
+import { ReadAddition } from "./state.ts";
 
 export const additions: DeferredAdditions = {
   background: [

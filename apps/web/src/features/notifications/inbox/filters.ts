@@ -1,3 +1,3 @@
 /** The inbox has an address for each of its filters. */
-export const FILTERS = ["inbox", "mentions", "threads", "catch-up"] as const;
+export const FILTERS = ["inbox", "mentions", "threads"] as const;
 export type Filter = (typeof FILTERS)[number];

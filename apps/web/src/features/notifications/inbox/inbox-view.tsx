@@ -1,8 +1,5 @@
 // The inbox's frame: its filters, and its place beside the conversation.
-
-import { SINCE_0_3_0 } from "@parley/client/browser";
 import { keyNames } from "../../../text/keys.ts";
-import { useSupport } from "../../../ui/chat-context.ts";
 import { useWindowEvent } from "../../../ui/hooks.ts";
 import { isFreeEscape } from "../../../ui/modal.tsx";
 import { EmptyState } from "../../../ui/parts.tsx";
@@ -11,21 +8,16 @@ import { FILTERS, type Filter } from "./filters.ts";
 import { Items } from "./items.tsx";
 import { backToList } from "./keys.ts";
 import { rich, t } from "./texts.ts";
-import { UnreadRooms } from "./unread-rooms.tsx";
 
 const LABELS = {
   inbox: "inbox.all",
   mentions: "inbox.mentions",
   threads: "inbox.threads",
-  "catch-up": "inbox.rooms",
 } as const satisfies Record<Filter, string>;
 
 export function InboxView() {
   const route = useRoute();
-  // Servers of 0.2.0 make no lists.
-  const hasLists = useSupport(SINCE_0_3_0) !== "unsupported";
-  const asked = FILTERS.find((name) => name === (route.view ?? route.list)) ?? "inbox";
-  const filter = hasLists ? asked : "catch-up";
+  const filter = FILTERS.find((name) => name === (route.view ?? route.list)) ?? "inbox";
   useWindowEvent("keydown", (event) => {
     const isWriting = document.activeElement?.closest(".composer");
     if (isWriting && isFreeEscape(event)) backToList();
@@ -37,16 +29,14 @@ export function InboxView() {
         <header>
           <h1>{t("inbox.title")}</h1>
         </header>
-        {hasLists && (
-          <div className="filters">
-            {FILTERS.map((name) => (
-              <a key={name} aria-current={name === filter && "page"} {...linkTo(name)}>
-                {t(LABELS[name])}
-              </a>
-            ))}
-          </div>
-        )}
-        {filter === "catch-up" ? <UnreadRooms /> : <Items key={filter} filter={filter} />}
+        <div className="filters">
+          {FILTERS.map((name) => (
+            <a key={name} aria-current={name === filter && "page"} {...linkTo(name)}>
+              {t(LABELS[name])}
+            </a>
+          ))}
+        </div>
+        <Items key={filter} filter={filter} />
       </section>
       {route.view && <NothingOpen />}
     </>

@@ -1,39 +1,56 @@
 // One item of the servers' lists.
-import { type ActivityItem, ActivityKind, LIMITS, type Room } from "@parley/client/browser";
+import {
+  type ActivityItem,
+  followedThread,
+  type InboxRow,
+  isSingleMessage,
+  LIMITS,
+  type Room,
+  SINCE_0_5_0,
+} from "@parley/client/browser";
 import { type MouseEvent, useEffect } from "react";
 import { flushSync } from "react-dom";
+import { seenOf } from "../../../chat/seen.ts";
 import { useIsInPlainSight } from "../../../core/messages/cover.ts";
-import { useChat, useServerNowMs } from "../../../ui/chat-context.ts";
+import { useChat, useServerNowMs, useSupport } from "../../../ui/chat-context.ts";
 import { clockTime, dayKey, dayName, fullTime } from "../../../ui/format.ts";
 import { useIsOnScreen } from "../../../ui/hooks.ts";
 import { IconButton } from "../../../ui/icon.tsx";
 import { goToView, useRoute } from "../../../ui/route.ts";
 import { toast, toastProblem } from "../../../ui/toast.tsx";
-import { restoreItem } from "./clearing.ts";
+import { clearItem, clearPlace, restoreItem } from "./clearing.ts";
 import type { Filter } from "./filters.ts";
 import { About, ItemLines, NamedAvatar, RootLine } from "./item-words.tsx";
 import { step } from "./keys.ts";
 import { Row } from "./row.tsx";
+import { inboxOf } from "./state.ts";
 import { t } from "./texts.ts";
 
+/** With more unread mentions than this, a row offers to clear its whole room or thread. */
+const FLOOD_MENTIONS = 10;
+
 interface ItemRowProps {
-  readonly item: ActivityItem;
+  readonly row: InboxRow;
   readonly room: Room;
   readonly filter: Filter;
-  readonly unreadCount: number;
-  readonly onClear: () => void;
 }
 
-export function ItemRow({ item, room, filter, unreadCount, onClear }: ItemRowProps) {
-  const { kind, roomId, threadRootSeq: thread, messages, unreadSeqs, noticeId } = item;
+interface ItemProps {
+  readonly item: ActivityItem;
+}
+
+export function ItemRow({ row: { key, item, seq }, room, filter }: ItemRowProps) {
+  const chat = useChat();
+  const { roomId, threadRootSeq: thread, messages, unreadCount, noticeId } = item;
   const face = noticeId > 0 ? undefined : (messages.at(-1) ?? item.root);
-  const isThread = kind === ActivityKind.ACTIVITY_KIND_THREAD;
-  const isWhole = isThread || kind === ActivityKind.ACTIVITY_KIND_DIRECT;
-  const seqs = [...unreadSeqs, ...messages.map(({ seq }) => seq)];
+  const onClear = () => {
+    clearItem(chat, item, room);
+    inboxOf(chat).release(key);
+  };
   return (
     <Row
-      route={{ roomId, seq: seqs[0] ?? 0, thread, list: filter }}
-      seqs={isWhole ? undefined : seqs}
+      route={{ roomId, seq, thread, list: filter }}
+      isWhole={noticeId === 0 && !isSingleMessage(item)}
       isUnread={unreadCount > 0}
       face={
         <NamedAvatar id={face?.authorId ?? item.actorId} username={face?.author ?? item.actor} />
@@ -49,6 +66,7 @@ export function ItemRow({ item, room, filter, unreadCount, onClear }: ItemRowPro
       tools={
         <>
           {filter === "threads" && <Unfollow item={item} />}
+          {isSingleMessage(item) && unreadCount > 0 && <ClearFlood item={item} room={room} />}
           {noticeId === 0 && unreadCount === 0 && <MarkUnread item={item} filter={filter} />}
         </>
       }
@@ -60,9 +78,24 @@ export function ItemRow({ item, room, filter, unreadCount, onClear }: ItemRowPro
   );
 }
 
-function MarkUnread({ item, filter }: Pick<ItemRowProps, "item" | "filter">) {
+function ClearFlood({ item: { threadRootSeq }, room }: ItemProps & Pick<ItemRowProps, "room">) {
+  const chat = useChat();
+  const count = (threadRootSeq > 0 ? followedThread(room, threadRootSeq) : room)?.mentionCount ?? 0;
+  if (count <= FLOOD_MENTIONS) return null;
+  const clear = ({ currentTarget }: MouseEvent) => {
+    step(currentTarget, 0);
+    clearPlace(chat, room, threadRootSeq);
+  };
+  return <IconButton icon="checkAll" label={t("inbox.readWhole")} onClick={clear} />;
+}
+
+function MarkUnread({ item, filter }: ItemProps & Pick<ItemRowProps, "filter">) {
   const chat = useChat();
   const { roomId } = useRoute();
+  const hasMarks = useSupport(SINCE_0_5_0) === "supported";
+  // Older servers can take back only a mark ahead of the read position.
+  const isAhead = item.messages.some(({ seq }) => seenOf(chat).has(item.roomId, seq));
+  if (isSingleMessage(item) && !hasMarks && !isAhead) return null;
   if (item.messages.every(({ authorId }) => authorId === chat.accountId)) return null;
   const restore = ({ currentTarget }: MouseEvent) => {
     step(currentTarget, 0);
@@ -73,7 +106,7 @@ function MarkUnread({ item, filter }: Pick<ItemRowProps, "item" | "filter">) {
   return <IconButton icon="unread" label={t("inbox.unread")} data-press="U" onClick={restore} />;
 }
 
-function Unfollow({ item: { roomId, threadRootSeq: seq, root } }: Pick<ItemRowProps, "item">) {
+function Unfollow({ item: { roomId, threadRootSeq: seq, root } }: ItemProps) {
   const { client } = useChat();
   const follow = (wanted: boolean) => client.call("followThread", { roomId, seq, follow: wanted });
   const unfollow = ({ currentTarget }: MouseEvent) => {

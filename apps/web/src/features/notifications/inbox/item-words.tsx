@@ -2,6 +2,7 @@
 import {
   type ActivityItem,
   ActivityKind,
+  isSingleMessage,
   type Message,
   type Room,
   skippedBefore,
@@ -11,7 +12,7 @@ import { Avatar } from "../../../core/people/avatar.tsx";
 import { useName } from "../../../core/people/names.tsx";
 import { isolated } from "../../../text/catalogue.ts";
 import { useBlocked, useChat } from "../../../ui/chat-context.ts";
-import { peerOf, placeName } from "../../../ui/format.ts";
+import { isDirect, peerOf, placeName } from "../../../ui/format.ts";
 import { directionOfExcerpt } from "../../../ui/markdown/markdown.tsx";
 import { useMentioned } from "../../../ui/markdown/mentioned.ts";
 import { lineFor, Summary } from "../../../ui/markdown/summary.tsx";
@@ -28,8 +29,10 @@ const REASONS = {
 } as const;
 const EMOJI_SHOWN_MAX = 5;
 
-export function About({ item: { kind }, room }: { item: ActivityItem; room: Room }) {
+export function About({ item, room }: { item: ActivityItem; room: Room }) {
   const where = <bdi className="where">{placeName(room, useChat().accountId)}</bdi>;
+  if (isDirect(room) && isSingleMessage(item)) return t("activity.directMention");
+  const { kind } = item;
   const reason = REASONS[kind as keyof typeof REASONS];
   const peer = talkerOf(kind, room);
   if (peer === undefined) return reason ? rich(reason, { room: where }) : where;

@@ -17,12 +17,6 @@ export const SHORTCUTS: readonly Shortcut[] = [
     about: () => t("keys.threads"),
     run: () => goToView("threads"),
   },
-  {
-    rank: 143,
-    keys: "Ctrl Shift A",
-    about: () => t("keys.catchUp"),
-    run: () => goToView("catch-up"),
-  },
   onItem(
     144,
     "J",

@@ -8,8 +8,8 @@ import { t } from "./texts.ts";
 
 interface RowProps extends PropsWithChildren {
   readonly route: Route;
-  /** The seqs at which its conversation counts as open. Without them, it is open at any. */
-  readonly seqs?: readonly number[] | undefined;
+  /** It stands for a whole conversation, so it counts as open at any message. */
+  readonly isWhole: boolean;
   readonly isUnread: boolean;
   readonly face: ReactNode;
   /** The words of its link. */
@@ -23,7 +23,7 @@ interface RowProps extends PropsWithChildren {
 }
 
 export function Row(props: RowProps) {
-  const { route, seqs, isUnread, face, about, facts, tools, onClear, children } = props;
+  const { route, isWhole, isUnread, face, about, facts, tools, onClear, children } = props;
   const row = useRef<HTMLElement>(null);
   const now = useRoute();
   const isThere = now.roomId === route.roomId && now.thread === route.thread;
@@ -37,7 +37,7 @@ export function Row(props: RowProps) {
       className="item"
       data-item
       data-unread={isUnread}
-      aria-current={isThere && (seqs?.includes(now.seq) ?? true)}
+      aria-current={isThere && (isWhole || now.seq === route.seq)}
       tabIndex={-1}
       {...useSwipe(onClear)}
     >

@@ -1,0 +1,75 @@
+// The inbox (P17). It is the activity list with an item for each mention. The items of
+// conversations and threads leave those messages out, so that nothing is counted twice.
+import { ActivityItem, InboxFilter, type InboxSummary, LIMITS, messageOf } from "@parley/protocol";
+import { ensure } from "../../checks.ts";
+import type { Feature } from "../../feature.ts";
+import { read } from "../../operation.ts";
+import { query } from "../../sql/database.ts";
+import {
+  addressed,
+  bestOf,
+  type Candidate,
+  type Found,
+  followed,
+  noticeCandidates,
+  pageOf,
+  UNREAD_MESSAGE,
+  UNREAD_NOTICE,
+} from "./activity.ts";
+import { messagesWithKeywords } from "./activity-keywords.ts";
+import { ALL_THREADS, type Asker, askerOf, WITHOUT_MENTIONS } from "./activity-sources.ts";
+import { mentionCandidates } from "./inbox-mentions.ts";
+import { notificationSettingsOf } from "./notifications.ts";
+
+const { INBOX_FILTER_MENTIONS: MENTIONS, INBOX_FILTER_THREADS: THREADS } = InboxFilter;
+
+const MARKED_ROOMS = query<[roomId: number]>(
+  "SELECT room_id FROM members WHERE account_id = ? AND role <> 0 AND marked_seq > 0",
+);
+
+const listInbox = read("listInbox", {
+  answer(context, account, request) {
+    const { filter, pageToken, summaryOnly } = request;
+    ensure(filter >= 0 && filter <= THREADS, "A kind of activity is unknown.");
+    const asker = askerOf(context, account);
+    const threads = context.db.all(ALL_THREADS.places, account.id);
+    const withKeywords = messagesWithKeywords(context, asker);
+    const mentions = mentionCandidates(context, asker, threads, withKeywords);
+    const omitted = Map.groupBy(withKeywords, ({ roomId }) => roomId);
+    const all = [...mentions, ...conversations({ ...asker, omitted }), ...noticeCandidates(asker)];
+    const summary = pageToken === "" ? summaryOf(asker, all) : undefined;
+    if (summaryOnly) return { summary };
+    let listed = all;
+    if (filter === MENTIONS) listed = mentions;
+    if (filter === THREADS) listed = threads.map((place) => followed(asker, place));
+    return { ...pageOf(["inbox", account.id, filter], request, listed), summary };
+  },
+});
+
+/** Direct conversations and followed threads. */
+function conversations(asker: Asker): Candidate[] {
+  const { rows, accountId } = asker;
+  const markedIds = new Set(rows.db.all(MARKED_ROOMS, accountId).flat());
+  return WITHOUT_MENTIONS.flatMap((source) =>
+    rows.db.all(source.places, accountId).map((place): Candidate => {
+      const candidate = addressed(asker, source, place);
+      if (place.threadRootSeq > 0 || !markedIds.has(place.roomId)) return candidate;
+      const find = (before: number) => [...candidate.find(before)].map(asMarkedUnread);
+      return { rankMax: UNREAD_MESSAGE + place.newestId, find };
+    }),
+  );
+}
+
+function asMarkedUnread(found: Found): Found {
+  if (found.rank > UNREAD_MESSAGE) return found;
+  return { rank: UNREAD_MESSAGE + found.rank, item: () => ({ ...found.item(), unreadCount: 1 }) };
+}
+
+function summaryOf({ rows, accountId }: Asker, candidates: Candidate[]): InboxSummary {
+  const unread = bestOf(candidates, LIMITS.inboxSummaryMax, UNREAD_NOTICE).map((found) =>
+    messageOf(ActivityItem, { ...found.item(), messages: [], root: undefined }),
+  );
+  return { unread, keywords: notificationSettingsOf(rows, accountId).settings.keywords };
+}
+
+export const INBOX_FEATURE: Feature = { operations: [listInbox] };

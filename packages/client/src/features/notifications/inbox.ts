@@ -1,0 +1,329 @@
+// The inbox as an application shows it (P17): its rows, its badge, and whether all is read. All
+// three come from one answer of the servers, less what this device has read since.
+import {
+  type ActivityItem,
+  ActivityKind,
+  type Event,
+  type LaterItem,
+  LIMITS,
+  ParleyError,
+  SINCE_0_5_0,
+} from "@parley/protocol";
+import { platformClock } from "../../platform.ts";
+import { knownSupportFor, type Support, supportFor } from "../../state-version.ts";
+import { type Observable, ObservableValue } from "../../views/observable.ts";
+import { Alarm } from "../../waiting.ts";
+import type { ActivityOptions } from "./activity.ts";
+import { afterMarker, mayRemove, outdatesInbox, reloadDelayMs } from "./inbox-events.ts";
+import { markOlderInbox, readOlderInbox } from "./inbox-fallback.ts";
+import { type InboxFilterName, type InboxPages, NO_PAGES, readInbox } from "./inbox-pages.ts";
+import {
+  arrangeRows,
+  hasAllUnread,
+  type InboxRow,
+  isUnread,
+  toRow,
+  withoutRead,
+} from "./inbox-rows.ts";
+
+export interface InboxOptions
+  extends Pick<ActivityOptions, "client" | "sync" | "accountId" | "clock"> {
+  /** A `LaterList`, if the application shows what is due above the rows of "all". */
+  readonly later?: Observable<readonly LaterItem[] | undefined>;
+  /** How far this device has read, before the servers know. Call `refresh` when that changes. */
+  readonly readTo?: (roomId: number, threadRootSeq: number) => number;
+}
+
+/** Only "unread" and "caught-up" say that the rows are complete. */
+export type InboxStatus =
+  | "loading"
+  /** The last read failed. The earlier rows stay, and the inbox tries again. */
+  | "failed"
+  /** No node with a quorum is in reach. */
+  | "offline"
+  /** Servers before 0.5.0 list only some mentions. */
+  | "older-servers"
+  | "unread"
+  | "caught-up";
+
+export interface InboxState {
+  /** Undefined = no list is shown, so there are no rows. */
+  readonly filter: InboxFilterName | undefined;
+  readonly status: InboxStatus;
+  readonly problem: ParleyError | undefined;
+  readonly rows: readonly InboxRow[];
+  readonly more: "none" | "available" | "beyond-limit";
+  /** The first unread items of "all", perhaps without their messages. */
+  readonly unread: readonly ActivityItem[];
+  /** The unread rows of "all" and what is due, without reactions. It is exact up to 100. */
+  readonly badge: number;
+  readonly hasReactions: boolean;
+}
+
+type Place = Pick<ActivityItem, "roomId" | "threadRootSeq">;
+
+/** Messages that this device has marked as read, until a list has that revision. */
+interface OwnMark {
+  readonly roomId: number;
+  readonly seqs: readonly number[];
+  revision: number;
+}
+
+const PAGES_MAX = 20;
+/** After each page that was loaded, so that a flood of events costs few reads. */
+const PAUSE_MS = 400;
+const RETRY_MS = 5_000;
+const EVENTS_KEPT_MAX = 1_000;
+
+const NOT_LOADED: InboxState = {
+  filter: undefined,
+  status: "loading",
+  problem: undefined,
+  rows: [],
+  more: "none",
+  unread: [],
+  badge: 0,
+  hasReactions: false,
+};
+
+/** Stays current until `close`. It has only its badge until `show` names a filter. */
+export class Inbox extends ObservableValue<InboxState> {
+  readonly #options: InboxOptions;
+  /** After a read. */
+  readonly #pause: Alarm;
+  /** Before a read that a whole room is about to make. */
+  readonly #delay: Alarm;
+  readonly #closing = new AbortController();
+  #filter: InboxFilterName | undefined;
+  #pageCount = 1;
+  #pages = NO_PAGES;
+  #rows: readonly InboxRow[] = [];
+  #problem: ParleyError | undefined;
+  /** Of the servers, when they were last asked. */
+  #support: Support = "unknown";
+  #isOutdated = true;
+  #isOnline = false;
+  /** While a read is under way: the events that its answer may lack. */
+  #eventsDuringRead: Event[] | undefined;
+  /** Read positions that are newer than the pages. */
+  #markers: Event[] = [];
+  /** Rows that were last listed before this may be gone. */
+  #removalRevision = 0;
+  #ownMarks: OwnMark[] = [];
+  #marking: Promise<unknown> = Promise.resolve();
+
+  constructor(options: InboxOptions) {
+    super(NOT_LOADED);
+    const { client, sync, later, clock = platformClock } = options;
+    this.#options = options;
+    this.#pause = new Alarm(clock);
+    this.#delay = new Alarm(clock);
+    this.onClose.push(
+      () => this.#closing.abort(),
+      () => this.#pause.cancel(),
+      () => this.#delay.cancel(),
+      sync.onEvents((events) => this.#take(events)),
+      sync.onReset(() => {
+        this.#removalRevision = client.state.revision;
+        this.reload();
+      }),
+      client.onState(() => this.#followClient()),
+    );
+    if (later) this.onClose.push(later.subscribe(() => this.refresh()));
+    this.#followClient();
+    this.#loadIfDue();
+  }
+
+  /** Begins a visit to a list, or ends it. */
+  show(filter: InboxFilterName | undefined): void {
+    this.#filter = filter;
+    this.#pageCount = 1;
+    this.#pages = { ...this.#pages, items: [], hasMore: false };
+    this.#rows = [];
+    if (filter === undefined) this.refresh();
+    else this.reload();
+  }
+
+  /** Adds a page of 50 rows, up to 20 pages. */
+  showMore(): void {
+    if (this.#pages.hasMore) this.#pageCount = Math.min(this.#pageCount + 1, PAGES_MAX);
+    this.reload();
+  }
+
+  reload(): void {
+    this.#isOutdated = true;
+    this.#pause.cancel();
+    this.#loadIfDue();
+    this.refresh();
+  }
+
+  /** Lets a row that has been read leave the upper part. */
+  release(key: string): void {
+    this.#rows = this.#rows.filter((row) => row.key !== key);
+    this.refresh();
+  }
+
+  /** Marks the item's unread messages, and none between them. That shows at once. */
+  async markRead(item: Place & Pick<ActivityItem, "unreadSeqs">): Promise<void> {
+    const mark = { roomId: item.roomId, seqs: item.unreadSeqs, revision: Infinity };
+    this.#ownMarks.push(mark);
+    this.refresh();
+    let revision = 0;
+    try {
+      revision = await this.#mark(item, item.unreadSeqs, false);
+    } finally {
+      mark.revision = revision;
+      this.#isOutdated ||= revision > this.#pages.revision;
+      this.#loadIfDue();
+      this.refresh();
+    }
+  }
+
+  /** Undoes `markRead` of the same item, or makes a read mention unread again. */
+  async markUnread(item: ActivityItem): Promise<void> {
+    const seqs = isUnread(item) ? item.unreadSeqs : item.messages.map(({ seq }) => seq);
+    await this.#mark(item, seqs, true);
+    this.reload();
+  }
+
+  /** Works the state out again, without asking the servers. */
+  refresh(): void {
+    const pages = this.#pages;
+    this.#ownMarks = this.#ownMarks.filter(({ revision }) => revision > pages.revision);
+    const hasSunk = ({ item, revision }: InboxRow) =>
+      pages.hasMore &&
+      revision >= this.#removalRevision &&
+      (!isUnread(item) || hasAllUnread(pages));
+    const listed = pages.items.map((item) => toRow(this.#asReadHere(item), pages.revision));
+    this.#rows = arrangeRows(listed, this.#rows, hasSunk);
+    const unread = pages.unread.map((item) => this.#asReadHere(item)).filter(isUnread);
+    const counted = unread.filter(({ kind }) => kind !== ActivityKind.ACTIVITY_KIND_REACTION);
+    const more = this.#pageCount < PAGES_MAX ? "available" : "beyond-limit";
+    this.set({
+      filter: this.#filter,
+      status: this.#status(this.#filter ? listed.map(({ item }) => item) : unread),
+      problem: this.#problem,
+      rows: this.#rows,
+      more: pages.hasMore ? more : "none",
+      unread,
+      badge: counted.length + (this.#dueCount() ?? 0),
+      hasReactions: counted.length < unread.length,
+    });
+  }
+
+  #status(items: readonly ActivityItem[]): InboxStatus {
+    if (this.#problem !== undefined) return "failed";
+    if (this.#support === "unknown") return "loading";
+    if (!this.#isOnline || this.#pages.isStale) return "offline";
+    if (this.#support === "unsupported") return "older-servers";
+    const dueCount = (this.#filter ?? "all") === "all" ? this.#dueCount() : 0;
+    const isLoading = this.#isOutdated || this.#eventsDuringRead !== undefined;
+    if (isLoading || this.#ownMarks.length > 0 || dueCount === undefined) return "loading";
+    const hasAll = this.#filter
+      ? hasAllUnread(this.#pages)
+      : this.#pages.unread.length < LIMITS.inboxSummaryMax;
+    return dueCount > 0 || items.some(isUnread) || !hasAll ? "unread" : "caught-up";
+  }
+
+  #dueCount(): number | undefined {
+    const { later } = this.#options;
+    return later ? later.getSnapshot()?.filter(({ dueRevision }) => dueRevision > 0).length : 0;
+  }
+
+  #asReadHere(item: ActivityItem): ActivityItem {
+    if (!isUnread(item)) return item;
+    const { roomId, threadRootSeq, needsMark } = item;
+    const readTo = needsMark ? 0 : (this.#options.readTo?.(roomId, threadRootSeq) ?? 0);
+    const marked = this.#ownMarks.flatMap((mark) => (mark.roomId === roomId ? mark.seqs : []));
+    const isRead = (seq: number) => seq <= readTo || marked.includes(seq);
+    return withoutRead(this.#markers.reduce(afterMarker, item), isRead);
+  }
+
+  /** One after the other, so that an undo can't overtake its mark. Resolves with the revision. */
+  async #mark(item: Place, seqs: number[], unread: boolean): Promise<number> {
+    const { client } = this.#options;
+    const marking = this.#marking.then(() =>
+      this.#support === "unsupported"
+        ? markOlderInbox(client, item, seqs, unread)
+        : client.call("markInbox", { roomId: item.roomId, seqs, unread }),
+    );
+    this.#marking = marking.catch(() => {});
+    return (await marking).revision;
+  }
+
+  #followClient(): void {
+    const { client } = this.#options;
+    const { phase, hasQuorum } = client.state;
+    const wasOnline = this.#isOnline;
+    this.#isOnline = phase === "online" && hasQuorum;
+    if (this.#support === "unknown") return;
+    const isUpgraded =
+      this.#support === "unsupported" && supportFor(client, SINCE_0_5_0) === "supported";
+    // The missed events are still to come. A badge can wait for them, but "caught up" can't.
+    const mustAsk = this.#filter !== undefined || this.#isOutdated;
+    if (isUpgraded || (this.#isOnline && !wasOnline && mustAsk)) this.reload();
+    else if (this.#isOnline !== wasOnline) this.refresh();
+  }
+
+  #take(events: readonly Event[]): void {
+    const { accountId, sync } = this.#options;
+    const kept = this.#eventsDuringRead;
+    if (kept !== undefined && kept.length < EVENTS_KEPT_MAX) kept.push(...events);
+    const removal = events.findLast((one) => this.#rows.some(({ item }) => mayRemove(one, item)));
+    this.#removalRevision = Math.max(this.#removalRevision, removal?.revision ?? 0);
+    const loaded = { accountId, rooms: sync.rooms.getSnapshot().rooms, pages: this.#pages };
+    const news = events.filter(
+      (one) => one.revision > this.#pages.revision && outdatesInbox(one, loaded),
+    );
+    const markers = news.filter(({ event }) => event?.$case.endsWith("Marker"));
+    this.#markers = [...this.#markers, ...markers].slice(-EVENTS_KEPT_MAX);
+    if (news.length > 0 && kept === undefined) {
+      this.#isOutdated = true;
+      const delayMs = Math.min(...news.map((one) => reloadDelayMs(one, loaded)));
+      if (delayMs > 0) this.#delay.setIfIdle(delayMs, () => this.#loadIfDue());
+      else this.#loadIfDue();
+    }
+    if (news.length > 0 || removal !== undefined) this.refresh();
+  }
+
+  #loadIfDue(): void {
+    const isBusy = this.#eventsDuringRead !== undefined || this.#pause.isSet;
+    const mayLoad = !this.#options.sync.isReloading && !this.#closing.signal.aborted;
+    if (this.#isOutdated && mayLoad && !isBusy) void this.#load();
+  }
+
+  async #load(): Promise<void> {
+    const events: Event[] = [];
+    this.#eventsDuringRead = events;
+    try {
+      this.#pages = await this.#read();
+      this.#markers = [];
+      this.#problem = undefined;
+    } catch (cause) {
+      this.#problem = ParleyError.from(cause);
+    }
+    this.#eventsDuringRead = undefined;
+    if (this.#closing.signal.aborted) return;
+    const mustRetry = this.#problem !== undefined || this.#pages.isStale;
+    // Only the user, or a new connection, has asked meanwhile. Neither should wait.
+    const pauseMs = this.#isOutdated ? 0 : mustRetry ? RETRY_MS : PAUSE_MS * this.#pageCount;
+    this.#pause.set(pauseMs, () => this.#loadIfDue());
+    this.#isOutdated ||= mustRetry || events.length >= EVENTS_KEPT_MAX;
+    this.#take(events);
+    this.refresh();
+  }
+
+  async #read(): Promise<InboxPages> {
+    const { client, accountId } = this.#options;
+    const { signal } = this.#closing;
+    this.#isOutdated = false;
+    this.#support = await knownSupportFor(client, SINCE_0_5_0, signal);
+    // This read also answers what was asked while no server was known.
+    this.#isOutdated = false;
+    const filter = this.#filter;
+    const read = this.#support === "supported" ? readInbox : readOlderInbox;
+    const pages = await read({ client, accountId, filter, pages: this.#pageCount, signal });
+    const isShown = filter !== undefined && filter === this.#filter;
+    return isShown ? pages : { ...pages, items: [], hasMore: false };
+  }
+}

@@ -1,0 +1,61 @@
+// Planted bugs of the inbox.
+import type { Mutant } from "./mutant.ts";
+
+const IN_INBOXES = {
+  caughtBy: ["P17 the inbox misses nothing"],
+  seedsMax: 4,
+  worlds: { inboxes: "only" },
+} as const;
+const INBOX = "packages/client/src/features/notifications/inbox.ts";
+
+export const INBOX_MUTANTS: readonly Mutant[] = [
+  {
+    name: "mentions-omit-threads",
+    what: "the filter for mentions leaves out those in threads",
+    edits: [
+      {
+        file: INBOX,
+        search: "const listed = pages.items.map(",
+        replacement: `const listed = pages.items
+          .filter((item) => this.#filter !== "mentions" || item.threadRootSeq === 0).map(`,
+      },
+    ],
+    ...IN_INBOXES,
+  },
+  {
+    name: "unknown-version-is-old",
+    what: "a page that starts before any server has answered asks as for old ones, and only once",
+    edits: [
+      {
+        file: INBOX,
+        search: "await knownSupportFor(client, SINCE_0_5_0, signal);",
+        replacement: 'await "supported";',
+      },
+      {
+        file: INBOX,
+        search: 'this.#support === "supported" ? readInbox',
+        replacement: "client.stateVersion >= SINCE_0_5_0 ? readInbox",
+      },
+      { file: INBOX, search: "!wasOnline && mustAsk", replacement: "false" },
+    ],
+    ...IN_INBOXES,
+  },
+  {
+    name: "one-row-for-all-mentions",
+    what: "a room's mentions share a row, so a click on one opens another",
+    edits: [
+      {
+        file: "packages/client/src/features/notifications/inbox-pages.ts",
+        search: "item.messages[0]?.id",
+        replacement: "activityKey(item)",
+      },
+    ],
+    ...IN_INBOXES,
+  },
+  {
+    name: "caught-up-while-loading",
+    what: "the inbox says that all is read while its list is still on the way",
+    edits: [{ file: INBOX, search: "if (isLoading || ", replacement: "if (" }],
+    ...IN_INBOXES,
+  },
+];
