@@ -1,4 +1,5 @@
 // Keeps the sources easy to read: narrow comments, short functions, few arguments.
+// It also keeps clients from reading a state version, whose 0 may mean old or unknown.
 // With paths as arguments, it lists every finding under them.
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,11 +10,16 @@ const CODE = "{packages,apps,tests,bench,scripts}/**/*.{ts,tsx,mjs}";
 const SCHEMAS_AND_YAML = ["*.yaml", "{proto,config,deploy}/**/*.{proto,yaml,yml}"];
 const NOT_OURS = ["**/node_modules", "**/generated", "**/dist"];
 const PRODUCT = /^(?!packages\/sim\/|.*\/test\/|.*\.test\.)(packages|apps)\//;
+/** The operator's commands read versions from a status, and not from a connection. */
+const CLIENTS = /^(packages\/client|apps\/web|apps\/command)\/src\/(?!operator\/)/;
+const VERSION_SOURCES =
+  /^packages\/client\/src\/(client|state-version|connection\/cluster-tracker)\.ts$/;
 
 const rule = (what, allowed) => ({ what, allowed, found: [] });
 const wideComments = rule("comments over 100 columns", 0);
 const longFunctions = rule("functions over 70 lines", 10);
 const longConstructors = rule("constructors with over 6 arguments", 0);
+const versionReads = rule("reads of stateVersion in place of supportFor", 0);
 
 function inspect(file) {
   const text = readFileSync(join(root, file), "utf8");
@@ -37,7 +43,15 @@ function inspect(file) {
     const { length } = text.slice(start, end).split("\n");
     if (length > 70) longFunctions.found.push(`${file}:${lineAt(start)} (${length})`);
   };
+  const checkRead = (key) => {
+    if (key?.name !== "stateVersion" || !CLIENTS.test(file) || VERSION_SOURCES.test(file)) return;
+    versionReads.found.push(`${file}:${lineAt(key.start)}`);
+  };
   new Visitor({
+    MemberExpression: ({ property }) => checkRead(property),
+    ObjectPattern({ properties }) {
+      for (const { key } of properties) checkRead(key);
+    },
     FunctionDeclaration: measure,
     FunctionExpression: measure,
     ArrowFunctionExpression: measure,
@@ -53,7 +67,8 @@ const isWhole = paths.length === 0;
 for (const file of globSync([CODE, ...SCHEMAS_AND_YAML], { cwd: root, exclude: NOT_OURS })) {
   if (isWhole || paths.some((path) => file.startsWith(path))) inspect(file);
 }
-for (const { what, allowed, found } of [wideComments, longFunctions, longConstructors]) {
+const rules = [wideComments, longFunctions, longConstructors, versionReads];
+for (const { what, allowed, found } of rules) {
   if (found.length <= (isWhole ? allowed : 0)) continue;
   console.error(`${found.length} ${what} (${allowed} allowed in all):\n  ${found.join("\n  ")}`);
   process.exitCode = 1;
