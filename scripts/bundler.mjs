@@ -42,6 +42,22 @@ const reflectionProtos = {
   },
 };
 
+/** The stemmers' WebAssembly and its bindings are read at their first use. */
+const stemmerFiles = {
+  name: "stemmer-files",
+  transform: {
+    filter: { id: /search[\\/]snowball\.ts$/ },
+    handler(code) {
+      for (const [path] of code.matchAll(/dist\/browser\/[\w.]+/g)) {
+        const source = readFileSync(join(ROOT, "node_modules/multilingual-stemmer", path));
+        this.emitFile({ type: "asset", fileName: `stemmer/${path}`, source });
+      }
+      const folder = 'import.meta.dirname + "/stemmer/"';
+      return { code: code.replace(/findPackageJSON\([^)]+\)/, folder), map: null };
+    },
+  },
+};
+
 /** An import of node:http runs all its getters, which load fetch and WebSocket at each start. */
 const lazyHttp = {
   name: "lazy-http",
@@ -64,7 +80,7 @@ export async function bundleCommand(folder, { sourcemap, plugins = [] }) {
     // grpc-js needs the loader only for services that Parley never adds. It would slow each start.
     external: (id, importer) => id === "@grpc/proto-loader" && importer.includes("grpc-js"),
     transform: { define: { __dirname: "import.meta.dirname" } },
-    plugins: [ownFiles, reflectionProtos, lazyHttp, ...plugins],
+    plugins: [stemmerFiles, ownFiles, reflectionProtos, lazyHttp, ...plugins],
   });
   await bundle.write({
     dir: folder,

@@ -187,6 +187,12 @@ const EXTRA_IMPORTS = {
   "packages/chat/src/features/files/pictures": ["image-size/*"],
   "packages/chat/src/features/messages/emoji": ["image-size/*"],
   "packages/chat/src/search/buckets": ["node:zlib"],
+  "packages/chat/src/search/snowball": [
+    "multilingual-stemmer",
+    "node:fs",
+    "node:module",
+    "node:url",
+  ],
   "packages/client/src/transports/grpc": ["@grpc/grpc-js", "node:*"],
   "packages/client/src/file-outbox": ["node:*"],
   "packages/client/src/browser/": ["idb"],

@@ -41,9 +41,13 @@ export const OLDEST_WORD = "welcome";
 /** A person's token is their name, so that a run can sign in to a file that it did not fill. */
 export const tokenOf = (username: string): string => `token-of-${username}`;
 
-/** The chat files with so many messages, ascending. Fills those that the cache lacks. */
-export function filledChats(sizes: readonly number[]): string[] {
-  const pathOf = (messages: number): string => join(CACHE, `chat-${messages}`);
+/**
+ * The chat files with so many messages, ascending. Fills those that the cache lacks. The messages
+ * are cut from `prose`, or else from made-up words.
+ */
+export function filledChats(sizes: readonly number[], prose?: string): string[] {
+  const suffix = prose ? `-${createHash("sha256").update(prose).digest("hex").slice(0, 8)}` : "";
+  const pathOf = (messages: number): string => join(CACHE, `chat-${messages}${suffix}`);
   const missing = sizes.filter((messages) => !existsSync(pathOf(messages)));
   const largest = missing.at(-1);
   if (largest === undefined) return sizes.map(pathOf);
@@ -52,7 +56,7 @@ export function filledChats(sizes: readonly number[]): string[] {
   rmSync(draft, { force: true });
   using db = new DatabaseSync(draft);
   db.exec("PRAGMA synchronous = OFF; PRAGMA cache_size = -1000000");
-  const company = new Company(ChatMachine.open(db), SPAN_MS / largest);
+  const company = new Company(ChatMachine.open(db), SPAN_MS / largest, prose);
   for (const messages of missing) {
     company.talkUntil(messages);
     if (messages < largest) copyFileSync(draft, `${draft}-copy`);
@@ -80,13 +84,14 @@ class Company {
   readonly #people: Actor[] = [];
   readonly #rooms: Room[] = [];
   readonly #talks: Talk[] = [];
-  readonly #prose = textOfWords(PROSE_WORDS);
+  readonly #prose: string;
   #batch: CommittedEntry[] = [];
   #revision = 0;
   #nowMs = Date.now() - SPAN_MS;
   #sent = 0;
 
-  constructor(machine: ChatMachine, stepMs: number) {
+  constructor(machine: ChatMachine, stepMs: number, prose = textOfWords(PROSE_WORDS)) {
+    this.#prose = prose;
     this.#machine = machine;
     this.#stepMs = stepMs;
     this.#propose(raiseStateVersionCommand(STATE_VERSION));

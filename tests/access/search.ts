@@ -67,6 +67,8 @@ function requestsFor(company: Company, name: OperationName, guesses: Guesses): F
   };
   let requests: Fields[] =
     flags.length === 0 ? [base] : [base, { ...base, ...Object.fromEntries(flags) }];
+  if (name === "search")
+    requests.push({ ...requests.at(-1), query: "marker", wordForms: "de,en", byRelevance: true });
   for (const [field, value] of blank) {
     const isId = value === 0 && /(^i|I)d$/.test(field);
     const values = guesses[field] ?? (isId ? allRevisions(company) : []);

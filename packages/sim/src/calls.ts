@@ -121,8 +121,8 @@ export class Calls {
   /** The first page of hits. */
   async search(query: string, sought: Sought, linearizable: boolean): Promise<void> {
     const operation = this.#host.invoke({ kind: "search", linearizable, query, sought });
-    const { pageSize } = sought;
-    const request = { query, pageSize, consistency: linearizable ? 2 : 1 } as const;
+    const { pageSize, wordForms } = sought;
+    const request = { query, pageSize, wordForms, consistency: linearizable ? 2 : 1 } as const;
     const response = await this.#call(operation, "search", request);
     if (response === undefined) return;
     const messages = response.hits.flatMap(({ message }) => message ?? []);

@@ -51,6 +51,8 @@ export interface Operation {
 export interface Sought {
   /** Lower case, as in the messages. The query may omit diacritics. */
   readonly words: readonly string[];
+  /** The languages in which the query has other forms of them. */
+  readonly wordForms?: string | undefined;
   /** 0 = any author. */
   readonly authorId: number;
   /** The most hits requested. */

@@ -133,7 +133,7 @@ describe("finding", () => {
     await target(page, file.name).waitFor();
     await hasNoViolations(page);
     const field = page.getByRole("combobox");
-    await field.fill("liftoffs");
+    await field.fill("liftoffx");
     await page.getByRole("button", { name: "Search for “liftoff” instead" }).click();
     await option(page, "on Friday").waitFor();
     await field.fill("liftoff to:hosta");

@@ -7,6 +7,9 @@ import { find, type Lookup } from "./postings.ts";
 /** The ids of the messages that a run of buckets is about. */
 export type Range = [firstId: number, lastId: number];
 
+/** The buckets of a segment or summary that may have these letters inside a word. */
+export type InnerBuckets = (part: Uint8Array, range: Range) => readonly number[];
+
 const BUCKET = query<[number, Uint8Array]>(
   "SELECT checksum, terms FROM search_buckets WHERE id = ?",
 );
@@ -38,16 +41,22 @@ export function deleteBuckets(db: Connection, fromId: number, beforeId: number):
 export function matchesIn(
   db: Connection,
   firstBucketId: number,
-  [firstId, lastId]: Range,
+  range: Range,
   lists: (readonly Lookup[])[],
+  innerBuckets: InnerBuckets,
 ): number[] | undefined {
+  const [firstId, lastId] = range;
+  const read = new Map<number, Uint8Array>();
   let matches: Set<number> | undefined;
   for (const [at, lookups] of lists.entries()) {
     const left = new Set<number>();
     for (const lookup of lookups) {
-      const terms = readBucket(db, firstBucketId + lookup.bucket, lastId);
-      if (terms === undefined) return undefined;
-      find(terms, firstId, lookup, (id) => matches?.has(id) !== false && left.add(id));
+      for (const bucket of lookup.isInner ? innerBuckets(lookup.term, range) : [lookup.bucket]) {
+        const terms = read.get(bucket) ?? readBucket(db, firstBucketId + bucket, lastId);
+        if (terms === undefined) return undefined;
+        read.set(bucket, terms);
+        find(terms, firstId, lookup, (id) => matches?.has(id) !== false && left.add(id));
+      }
     }
     if (left.size === 0) {
       lists.unshift(...lists.splice(at, 1));

@@ -2,7 +2,7 @@
 // ways, with their seams open and closed. So `don't` finds `dont`, and `école` finds `l'école`.
 import { LIMITS, type TextRange } from "@parley/protocol";
 import { type Lookup, lookupOf } from "./postings.ts";
-import { isJoined, placesOf, termsOf, wordsOf } from "./words.ts";
+import { isJoined, placesOf, spelledOut, termsOf, wordsOf } from "./words.ts";
 
 /** Words that stand side by side; often it is one. */
 export interface Phrase {
@@ -10,6 +10,54 @@ export interface Phrase {
   readonly words: string;
   /** The last one may go on. */
   readonly isBegun: boolean;
+  /** As it was typed, unless in quotes or with a star. Only such a phrase can have `forms`. */
+  readonly typed?: string | undefined;
+  readonly forms?: Forms | undefined;
+}
+
+/** How near a word of a text is to a typed one. 0 = it doesn't match. */
+export const Closeness = { part: 1, form: 2, same: 3 } as const;
+
+/** Returns a word's Closeness. `spelled` is that word with `ue` for `ü`. */
+export type WordTest = (word: string, spelled: string) => number;
+
+/** What matches a phrase beside its own words. */
+export interface Forms {
+  /** For words that stand side by side, with their seams open. */
+  readonly tests: readonly WordTest[];
+  /** As `lookupsOf` returns them, for the phrase and its forms. */
+  readonly lookups: Lookup[][];
+  /** Each match has these letters. A space stands for any number of others. */
+  readonly outline: string;
+}
+
+/** By the numbers of its first and last word in a text. */
+interface FormMatch {
+  readonly first: number;
+  readonly last: number;
+  readonly closeness: number;
+}
+
+/** Returns a function that finds the first forms of a phrase in a text, which has these `words`. */
+export function formsIn(text: string, words: string): (phrase: Phrase) => FormMatch[] {
+  let parts: string[] | undefined;
+  let spelled: string[] | undefined;
+  return ({ forms }) => {
+    if (forms === undefined) return [];
+    parts ??= words.split(/[ ']/);
+    spelled ??= spelledOut(text) === text ? parts : wordsOf(spelledOut(text)).split(/[ ']/);
+    const matches: FormMatch[] = [];
+    for (let first = 0, last = forms.tests.length - 1; last < parts.length; first++, last++) {
+      let closeness: number = Closeness.same;
+      for (let at = first; at <= last && closeness > 0; at++) {
+        const test = forms.tests[at - first] as WordTest;
+        closeness = Math.min(closeness, test(parts[at] as string, spelled[at] ?? ""));
+      }
+      if (closeness > 0) matches.push({ first, last, closeness });
+      if (matches.length === LIMITS.searchRangesMax) break;
+    }
+    return matches;
+  };
 }
 
 /** What a seam is read as. */
@@ -23,6 +71,7 @@ function read({ words, isBegun }: Phrase, seam: Seam): Phrase {
 
 /** A text with the phrase has one lookup of each list. */
 export function lookupsOf(phrase: Phrase): Lookup[][] {
+  if (phrase.forms) return phrase.forms.lookups;
   const closed = termsOf(phrase.words).find((term) => term.includes("'"));
   const orClosed = closed ? [lookupOf(closed.replaceAll("'", ""), isJoined(closed))] : [];
   const { words, isBegun } = read(phrase, " ");
@@ -43,16 +92,22 @@ export function findPhrases(text: string, phrases: readonly Phrase[]): TextRange
     line: ` ${words.replaceAll("'", seam)} `,
     sought: phrases.map((phrase) => soughtOf(read(phrase, seam))),
   }));
+  const forms = phrases.map(formsIn(text, words));
   const isFound = (_: Phrase, at: number) =>
+    forms[at]?.length !== 0 ||
     readings.some(({ line, sought }) => line.includes(sought[at] as string));
   if (!phrases.every(isFound)) return undefined;
   const parts = placesOf(text);
-  return merged(
-    readings.flatMap(({ seam, line, sought }) => {
-      const places = seam === " " ? parts : wholeWords(words, parts);
-      return sought.flatMap((phrase) => rangesOf(phrase, line, places));
-    }),
-  );
+  const ofForms = forms.flat().flatMap(({ first, last }) => {
+    const start = parts[first]?.start;
+    const end = parts[last]?.end;
+    return start === undefined || end === undefined ? [] : { start, end };
+  });
+  const asTyped = readings.flatMap(({ seam, line, sought }) => {
+    const places = seam === " " ? parts : wholeWords(words, parts);
+    return sought.flatMap((phrase) => rangesOf(phrase, line, places));
+  });
+  return merged([...asTyped, ...ofForms]);
 }
 
 function soughtOf({ words, isBegun }: Phrase): string {

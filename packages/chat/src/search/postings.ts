@@ -7,7 +7,10 @@
 
 export const BUCKETS = 128;
 /** Longer terms are cut, in texts and lookups alike. */
-const TERM_BYTES_MAX = 32;
+export const TERM_BYTES_MAX = 32;
+/** A later part of a compound has so many letters before it, and so many of its own. */
+export const HEAD_BYTES_MIN = 3;
+export const PART_BYTES_MIN = 4;
 /** Each byte as it is indexed. 0 separates terms: that is all of ASCII but letters and digits. */
 const FOLDED = Uint8Array.from({ length: 256 }, (_, byte) => {
   if (byte >= 0x80) return byte;
@@ -21,12 +24,17 @@ export interface Lookup {
   readonly isPrefix: boolean;
   /** Of the terms with the prefix only these count, each in messages after the given id. */
   readonly among: ReadonlyMap<string, number> | undefined;
+  /** Only the terms that it accepts count, and those that were cut. */
+  readonly accepts: ((term: string) => boolean) | undefined;
+  /** `term` is a later part of a compound, which may be in any bucket. */
+  readonly isInner: boolean;
 }
 
 /** A prefix has at least two characters, or three bytes. */
 export function lookupOf(text: string, isPrefix: boolean, among?: Lookup["among"]): Lookup {
   const term = Buffer.from(text).subarray(0, TERM_BYTES_MAX);
-  return { bucket: bucketOf(term, 0, term.length), term, isPrefix, among };
+  const bucket = bucketOf(term, 0, term.length);
+  return { bucket, term, isPrefix, among, accepts: undefined, isInner: false };
 }
 
 function bucketOf(bytes: Uint8Array, start: number, length: number): number {
@@ -45,6 +53,23 @@ function sameBytes(a: Uint8Array, aAt: number, b: Uint8Array, bAt: number, count
   return true;
 }
 
+function hasInside(bucket: Uint8Array, start: number, length: number, part: Uint8Array): boolean {
+  for (let at = HEAD_BYTES_MIN; at + part.length <= length; at++) {
+    if (sameBytes(bucket, start + at, part, 0, part.length)) return true;
+  }
+  return false;
+}
+
+/** Calls `visit` with where each term's bytes begin and end. */
+export function forEachTerm(bucket: Uint8Array, visit: (start: number, end: number) => void): void {
+  const view = new DataView(bucket.buffer, bucket.byteOffset, bucket.length);
+  for (let at = 0; at < bucket.length; ) {
+    const end = at + 1 + view.getUint8(at);
+    visit(at + 1, end);
+    at = end + 2 + 2 * view.getUint16(end);
+  }
+}
+
 /** Calls `found` for each text that has the term, in no order, with `firstId` + its number. */
 export function find(
   bucket: Uint8Array,
@@ -52,13 +77,19 @@ export function find(
   lookup: Lookup,
   found: (id: number) => void,
 ): void {
-  const { term, isPrefix, among } = lookup;
+  const { term, isPrefix, among, accepts, isInner } = lookup;
   const view = new DataView(bucket.buffer, bucket.byteOffset, bucket.length);
   for (let at = 0, end = 0; at < bucket.length; at = end) {
     const length = view.getUint8(at++);
     end = at + length + 2 + 2 * view.getUint16(at + length);
     const mayFit = isPrefix ? length >= term.length : length === term.length;
-    if (!mayFit || !sameBytes(bucket, at, term, 0, term.length)) continue;
+    if (!mayFit) continue;
+    const fits = isInner
+      ? hasInside(bucket, at, length, term)
+      : sameBytes(bucket, at, term, 0, term.length);
+    if (!fits) continue;
+    const isWhole = length < TERM_BYTES_MAX;
+    if (accepts && isWhole && !accepts(utf8.decode(bucket.subarray(at, at + length)))) continue;
     const afterId = among ? among.get(utf8.decode(bucket.subarray(at, at + length))) : -1;
     if (afterId === undefined) continue;
     for (at += length + 2; at < end; at += 2) {

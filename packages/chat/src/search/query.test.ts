@@ -51,7 +51,7 @@ test("the last word may be half typed, whatever filters stand after it, unless i
 
 test("filters stand anywhere among the words, in any letter case, with quotes where a name has spaces", () => {
   const found = parse('FROM:@ann lunch in:"the attic" in:#bench Has:link from:bob has:PIN');
-  expect(found.phrases).toEqual([{ words: "lunch", isBegun: true }]);
+  expect(found.phrases).toEqual([{ words: "lunch", isBegun: true, typed: "lunch" }]);
   expect(found.from).toEqual(["ann", "bob"]);
   expect(found.in).toEqual(["the attic", "#bench"]);
   expect([...found.has]).toEqual(["link", "pin"]);

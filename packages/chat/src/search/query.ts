@@ -167,7 +167,8 @@ class Draft implements SearchQuery {
     // The last one may be half typed.
     const isBegun =
       isLast && !isQuoted && this.#prefixes < LIMITS.searchPrefixesMax && mayBegin(words);
-    this.phrases.push({ words, isBegun: isStarred || isBegun });
+    const typed = isQuoted || isStarred ? undefined : text;
+    this.phrases.push({ words, isBegun: isStarred || isBegun, typed });
   }
 
   /** Every word with the prefix is looked up, so prefixes are few and not too short. */

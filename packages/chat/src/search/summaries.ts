@@ -4,7 +4,14 @@
 // buckets that it touches, and a quiet moment builds them again.
 import { SINCE_0_4_0 } from "@parley/protocol";
 import { type Connection, query, scalar } from "../sql/database.ts";
-import { deleteBuckets, matchesIn, type Range, readBucket, writeBucket } from "./buckets.ts";
+import {
+  deleteBuckets,
+  type InnerBuckets,
+  matchesIn,
+  type Range,
+  readBucket,
+  writeBucket,
+} from "./buckets.ts";
 import { BUCKETS, bucketFrom, entriesOf, type Lookup } from "./postings.ts";
 
 export const SPAN_REVISIONS = 65_536;
@@ -20,17 +27,20 @@ const SEGMENTS_MAX = 512;
 /** Tags are left out, since the tables have indexes by room and by author. */
 const TAG_START = Buffer.from("§").toString("latin1");
 
-const SEGMENTS_OF = query<Range>(
+export const SEGMENTS_OF = query<Range>(
   `SELECT first_id, last_id FROM search_segments WHERE first_id <= ?2
    AND first_id >= (SELECT max(first_id) FROM search_segments WHERE first_id <= max(?1, 1))
    ORDER BY first_id LIMIT ${SEGMENTS_MAX + 1}`,
 );
 const BUCKET_IDS = scalar("SELECT id FROM search_buckets WHERE id >= ? AND id < ?");
 
-const spanOf = (id: number): number => Math.floor(id / SPAN_REVISIONS);
-const rangeOf = (span: number): Range => [span * SPAN_REVISIONS, (span + 1) * SPAN_REVISIONS - 1];
+export const spanOf = (id: number): number => Math.floor(id / SPAN_REVISIONS);
+export const rangeOf = (span: number): Range => [
+  span * SPAN_REVISIONS,
+  (span + 1) * SPAN_REVISIONS - 1,
+];
 /** Negative, so that they share the segments' table. */
-const firstBucketOf = (span: number): number => -(span + 1) * BUCKETS;
+export const firstBucketOf = (span: number): number => -(span + 1) * BUCKETS;
 
 /**
  * Returns a function that lowers a bound past the blocks that lack one of the words, down to
@@ -41,6 +51,7 @@ export function skipperOf(
   indexedId: number,
   words: (readonly Lookup[])[],
   fromId: number,
+  innerBuckets: InnerBuckets,
 ) {
   let known: { span: number; blockEnds: number[] | undefined } | undefined;
   return (beforeId: number): number => {
@@ -49,7 +60,7 @@ export function skipperOf(
       const id = Math.min(beforeId - 1, range[1]);
       if (range[1] > indexedId) return id + 1;
       if (known?.span !== span) {
-        known = { span, blockEnds: matchesIn(db, firstBucketOf(span), range, words) };
+        known = { span, blockEnds: matchesIn(db, firstBucketOf(span), range, words, innerBuckets) };
       }
       const end = known.blockEnds ? known.blockEnds.find((one) => one - BLOCK_REVISIONS < id) : id;
       if (end !== undefined) return Math.min(id, end) + 1;

@@ -84,6 +84,11 @@ export function wordsOf(text: string): string {
   return (fold(text).match(WORD) ?? []).join(" ");
 }
 
+/** With an `e` after each umlaut, so that `Müller` folds to `mueller`. */
+export function spelledOut(text: string): string {
+  return text.replace(/[äöü]|[aou]\u0308/gi, "$&e");
+}
+
 /**
  * What the index lists for these words. It knows no positions, and one letter is in too many
  * messages. So a letter of an unspaced script is joined with what follows it.

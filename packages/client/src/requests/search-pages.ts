@@ -19,6 +19,10 @@ export interface SearchFields {
   readonly noExclusions?: boolean | undefined;
   /** Orders imported messages by their original dates. */
   readonly byDate?: boolean | undefined;
+  /** Also finds other forms of the words, in these languages, such as `de,en`. Since 0.5.0. */
+  readonly wordForms?: string | undefined;
+  /** Puts the best matches first. Since 0.5.0. */
+  readonly byRelevance?: boolean | undefined;
 }
 
 type Page = Pick<RequestOf<"search">, keyof SearchFields>;
@@ -31,9 +35,19 @@ export async function searchOn(
   ask: (fields: Page) => Promise<CallResult<"search">>,
   fields: SearchFields,
 ): Promise<CallResult<"search">> {
-  const { query, pageSize = 0, pageToken = "", noExclusions } = fields;
+  const { query, pageSize = 0, pageToken = "", noExclusions, wordForms, byRelevance } = fields;
   const { publicRooms = false, fileNames = false, lenient = false, byDate = false } = fields;
-  const request = { query, pageSize, publicRooms, fileNames, lenient, byDate, noExclusions };
+  const request = {
+    query,
+    pageSize,
+    publicRooms,
+    fileNames,
+    lenient,
+    byDate,
+    noExclusions,
+    wordForms,
+    byRelevance,
+  };
   let page = await ask({ ...request, pageToken });
   for (let pages = 1; pages < EMPTY_PAGES_MAX; pages += 1) {
     if (page.hits.length > 0 || page.nextPageToken === "") break;

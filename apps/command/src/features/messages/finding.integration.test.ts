@@ -37,6 +37,10 @@ test("activity, a wider search, pins for members and the events of scripts", asy
   expect(await ann("search", "--json", "launch → date")).toContain("the launch date");
   expect(await ann("search", "“date launch”")).toContain("the launch date");
   expect(await ann("search", "“date launch”", "--lenient")).toBe("");
+  await ann("send", "plans", "it launches");
+  expect(await ann("search", "dates")).toBe("");
+  expect(await ann("search", "launch", "--relevant")).toMatch(/launch date.*launches/s);
+  expect(await ann("search", "dates", "--word-forms", "en")).toContain("the launch date");
 
   await bob("join", "plans");
   expect(await bob("pin", "plans", "1")).toMatch(/^refused/);

@@ -9,7 +9,7 @@ import { LIMITS, type SearchHit, type SearchResponse } from "@parley/protocol";
 import { signedIn } from "../../connect/kinds.ts";
 import { listRooms, readableRooms } from "../../connect/lookups.ts";
 import { limitOption, TOKEN } from "../../connect/options.ts";
-import { type Commands, flag, rest } from "../../framework/entry.ts";
+import { type Commands, flag, option, rest } from "../../framework/entry.ts";
 import { slash } from "../../terminal/slash.ts";
 import { printable, staleRemark } from "../../text/format.ts";
 import { searchLine } from "../../text/messages.ts";
@@ -34,6 +34,11 @@ export const commands: Commands = {
         "read on:2026-01-31, is:thread, -word and “typographic quotes” as the page does (default on a terminal)",
       ),
       exclusions: flag("--no-exclusions", "with --lenient, -word finds that word"),
+      languages: option(
+        "--word-forms <languages>",
+        "also find other forms of the words, in languages such as de,en",
+      ),
+      byRelevance: flag("--relevant", "put the best matches first"),
       pageSize: limitOption(LIMITS.searchPageMax, LIMITS.searchPageDefault),
       pageToken: TOKEN,
     },
@@ -44,7 +49,15 @@ export const commands: Commands = {
       const isForPerson = process.stdout.isTTY === true && !json;
       const fileNames = hasFiles || isForPerson;
       const lenient = given.lenient || isForPerson;
-      const how = { pageSize, publicRooms, fileNames, lenient, noExclusions: !given.exclusions };
+      const how = {
+        pageSize,
+        publicRooms,
+        fileNames,
+        lenient,
+        noExclusions: !given.exclusions,
+        wordForms: given.languages,
+        byRelevance: given.byRelevance,
+      };
       const search: Search = (page) => client.search({ ...page, ...how }, { deadlineMs });
       const local = () => searchLocalDays(search, query, pageToken);
       const reply = await (isForPerson ? local() : search({ query, pageToken }));
@@ -69,7 +82,7 @@ export const slashCommands = [
           ? (cursors.of("search") ?? args.fail())
           : { query: args.all, pageToken: "" };
       const how = { pageSize: SEARCH_PAGE, publicRooms: true, fileNames: true, lenient: true };
-      const search: Search = (one) => client.search({ ...one, ...how });
+      const search: Search = (one) => client.search({ ...one, ...how, wordForms: ownLanguages() });
       const reply = await searchLocalDays(search, page.query, page.pageToken);
       const { hits, nextPageToken } = reply;
       cursors.set("search", nextPageToken, page.query);
@@ -88,6 +101,10 @@ export const slashCommands = [
     },
   ),
 ];
+
+function ownLanguages(): string {
+  return `${new Intl.Collator().resolvedOptions().locale},en`;
+}
 
 /** Of the hits' public rooms that the account is not in. */
 async function otherTitles(

@@ -5,7 +5,7 @@ import type { IdRange } from "../shared/import-store.ts";
 
 const RADIX = 36;
 
-interface Found {
+export interface Found {
   readonly hits: SearchHit[];
   /** 0 = there are no more. */
   readonly nextBeforeId: number;

@@ -1,5 +1,6 @@
 // Whose messages a search covers, and in which rooms.
 import { ParleyError, type SearchRequest } from "@parley/protocol";
+import { withForms } from "../../search/forms.ts";
 import { parseSearch, type Reading, type SearchQuery } from "../../search/query.ts";
 import { query, scalar } from "../../sql/database.ts";
 import {
@@ -40,7 +41,10 @@ export interface Scope {
 /** Reads a request's query, and looks up its names. Throws for one that means nothing. */
 export function scopeOf(context: ReadContext, account: AccountRow, request: SearchRequest): Scope {
   const people = new People(context, account, request);
-  const query = parseSearch(request.query, people);
+  const parsed = parseSearch(request.query, people);
+  const { wordForms } = request;
+  const phrases = parsed.phrases.map((one) => (wordForms ? withForms(one, wordForms) : one));
+  const query = { ...parsed, phrases };
   const authorIds = query.from.flatMap((name) => people.idsOf(name));
   const own = context.db
     .all(OWN_ROOMS, account.id, 0)

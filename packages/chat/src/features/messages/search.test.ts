@@ -888,3 +888,62 @@ test("the names of files are matched on request, and leave the file with their m
   world.ok(deleteCommand({ roomId, seqs: [1], requestId: world.id() }, anna));
   expect([hits("quarterly"), isInIndex()]).toEqual([[], false]);
 });
+
+test("word forms are found and marked on request, and quotes, stars and exclusions stay exact", () => {
+  const { world, anna, bob, roomId } = trio();
+  for (const text of ["zwei Kundenrechnungen an Mueller", "eine Rechnung an Müller"])
+    world.send(anna, roomId, text);
+  world.send(bob, world.room(bob, "Board", 2), "Geheimrechnung");
+  const marked = (query: string, wordForms = "de") =>
+    pageOf(world.db, anna.accountId, { query, wordForms, lenient: true }).hits.map(
+      ({ message, ranges }) =>
+        ranges.map(({ start, end }) => message?.body.slice(start, end)).join(),
+    );
+  for (const isIndexed of [false, true]) {
+    for (let n = 0; isIndexed && n < 256; n += 1) world.send(anna, roomId, "hay");
+    while (isIndexed && world.machine.indexingDue) world.machine.index();
+    expect(marked("Müller Rechnung")).toEqual(["Rechnung,Müller", "Kundenrechnungen,Mueller"]);
+    expect(marked("Rechnung", "")).toEqual(["Rechnung"]);
+    expect(marked('"Rechnung"')).toEqual(["Rechnung"]);
+    expect(marked('"Mueller"')).toEqual(["Mueller"]);
+    expect(marked("Rechnung*")).toEqual(["Rechnung"]);
+    expect(marked("Mueller -Rechnung")).toEqual(["Mueller"]);
+  }
+});
+
+test("by relevance: words together, as typed, in a short text, as forms, and last as parts", () => {
+  const { world, anna, roomId } = trio();
+  const best = [
+    "hier ist noch eine offene Rechnung vom Mai",
+    "Rechnung, eine offene",
+    "die Rechnung vom Mai ist die letzte offene in diesem Jahr",
+    "offene Rechnungen",
+    "offene Kundenrechnung",
+  ];
+  for (const text of best) world.send(anna, roomId, text);
+  const fields = { query: "offene Rechnung", wordForms: "de", byRelevance: true };
+  const { hits, note, nextPageToken } = pageOf(world.db, anna.accountId, fields);
+  expect(hits.map(({ message }) => message?.body)).toEqual(best);
+  expect([note, nextPageToken]).toEqual([undefined, ""]);
+});
+
+test("P11: by relevance, older batches follow with a note, and each match comes once", () => {
+  const { world, anna, roomId } = trio();
+  const sent = Array.from({ length: LIMITS.searchRankedMax + 70 }, (_, at) =>
+    world.send(anna, roomId, `needle${" hay".repeat(at % 7)}`),
+  );
+  const seqs: number[] = [];
+  const notes = new Set<string | undefined>();
+  let pageToken = "";
+  do {
+    const fields = { query: "needle", byRelevance: true, pageSize: 50, pageToken };
+    const page = pageOf(world.db, anna.accountId, fields);
+    seqs.push(...page.hits.map(({ message }) => message?.seq ?? 0));
+    notes.add(page.note?.subject);
+    pageToken = page.nextPageToken;
+    world.send(anna, roomId, "needle");
+    world.ok(deleteCommand({ roomId, seqs: seqs.slice(-1), requestId: world.id() }, anna));
+  } while (pageToken !== "");
+  expect(seqs.toSorted((x, y) => x - y)).toEqual(sent.map(({ seq }) => seq));
+  expect([...notes]).toEqual(["search_ranked", undefined]);
+});

@@ -1,5 +1,5 @@
-// Full-text search, newest first. It is exact: what the index lacks is scanned, and each candidate
-// is matched against the current message. A page ends early after too much work, with a token.
+// Full-text search. It is exact: what the index lacks is scanned, and each candidate is matched
+// against the current message. A page ends early after too much work, with a token.
 // Only messages that the searcher can see count as work, or the token would give hidden words away.
 import {
   LIMITS,
@@ -7,12 +7,14 @@ import {
   type SearchHit,
   type SearchNote,
   type SearchRequest,
+  untranslated,
 } from "@parley/protocol";
 import { searchedTextOf } from "@parley/protocol/text";
 import type { Feature } from "../../feature.ts";
 import { read } from "../../operation.ts";
-import { matchesIn } from "../../search/buckets.ts";
+import { type InnerBuckets, matchesIn } from "../../search/buckets.ts";
 import { splitRanges, withFileNames } from "../../search/file-names.ts";
+import { innerBucketsAt } from "../../search/part-filters.ts";
 import { findPhrases, lookupsOf } from "../../search/phrases.ts";
 import { BUCKETS, type Lookup, lookupOf } from "../../search/postings.ts";
 import { phraseSearch, type SearchQuery } from "../../search/query.ts";
@@ -29,6 +31,7 @@ import { IS_IMPORTED, STORED_AT_MS } from "../../state/tables.ts";
 import { ALL_EPOCHS, revisionRanges } from "../shared/epoch-store.ts";
 import { type IdRange, importedIdsBetween, importedRuns } from "../shared/import-store.ts";
 import { mergedByDate } from "./search-by-date.ts";
+import { rankedPage } from "./search-by-relevance.ts";
 import { scopeOf } from "./search-scope.ts";
 
 /** Candidates looked at for one page, and characters of their texts. */
@@ -103,6 +106,7 @@ interface Search {
 const search = read("search", {
   answer(context, account, request) {
     const size = pageSize(request.pageSize, LIMITS.searchPageDefault, LIMITS.searchPageMax);
+    if (request.byRelevance) return pageByRelevance(context, account, request, size);
     const runs = request.byDate ? importedRuns(context) : [];
     if (runs.length > 0) return pageByDate(context, account, request, size, runs);
     const list = ["search", account.id, request.query];
@@ -125,14 +129,44 @@ function pageByDate(
   const whole = lookUp(context, request, account, context.revision + 1);
   const ranges: IdRange[] = [[1, LAST_ID], ...runs];
   const position = positionOf(list, request.pageToken);
-  const { hits, next } = mergedByDate(ranges, position, size, ([fromId, endId], at) => {
-    const ids = {
-      fromId: Math.max(fromId, whole.fromId),
-      beforeId: Math.min(endId, whole.beforeId),
-    };
-    return findPage(context, { ...whole, ...ids, isImported: at > 0 }, size);
-  });
+  const { hits, next } = mergedByDate(ranges, position, size, (range, at) =>
+    findPage(context, { ...narrowed(whole, range), isImported: at > 0 }, size),
+  );
   return { hits, nextPageToken: next && pageToken(list, next), note: noteOf(whole.query) };
+}
+
+/** The page words a note by its subject. */
+const PARTLY_RANKED: SearchNote = {
+  message: untranslated("Only the newest results were ranked together. Older ones follow.").english,
+  subject: "search_ranked",
+  named: "",
+  limit: LIMITS.searchRankedMax,
+};
+
+function pageByRelevance(
+  context: ReadContext,
+  account: AccountRow,
+  request: SearchRequest,
+  size: number,
+) {
+  const list = ["search by relevance", account.id, request.query];
+  const whole = lookUp(context, request, account, context.revision + 1);
+  const { hits, next, isPartial } = rankedPage(
+    { phrases: whole.query.phrases, beforeId: whole.beforeId },
+    positionOf(list, request.pageToken),
+    size,
+    (range, batchSize) => findPage(context, narrowed(whole, range), batchSize),
+  );
+  const note = noteOf(whole.query) ?? (isPartial && hits.length > 0 ? PARTLY_RANKED : undefined);
+  return { hits, nextPageToken: next && pageToken(list, next), note };
+}
+
+function narrowed(search: Search, [fromId, endId]: IdRange): Search {
+  return {
+    ...search,
+    fromId: Math.max(fromId, search.fromId),
+    beforeId: Math.min(endId, search.beforeId),
+  };
 }
 
 /** The newest messages since a date that have these words in a row. */
@@ -284,10 +318,11 @@ function* candidates(context: ReadContext, search: Search, end: End): Generator<
   const sift = sieve(context, search, end);
   let { fromId, beforeId } = search;
   const isIndexed = meta.searchFollowed === followedTo(meta.appliedIndex);
+  const innerBuckets = innerBucketsAt(db, meta, [...search.rooms.keys()]);
   let skip = (id: number): number => id;
   for (let asked = 0; isIndexed; asked += 1) {
     if (asked === SEGMENTS_BEFORE_SKIPPING) {
-      ({ fromId, skip } = shortcuts(context, search, words, beforeId));
+      ({ fromId, skip } = shortcuts(context, search, words, beforeId, innerBuckets));
     }
     beforeId = skip(beforeId);
     const [firstId = 0, lastId = 0] = db.get(SEGMENTS, beforeId - 1) ?? [];
@@ -296,7 +331,7 @@ function* candidates(context: ReadContext, search: Search, end: End): Generator<
     else if (lastId + 1 < beforeId) yield* sift(lastId + 1, beforeId);
     if (end.beforeId > 0) return;
     beforeId = Math.min(beforeId, lastId + 1);
-    const ids = matchesIn(db, firstId * BUCKETS, [firstId, lastId], lookups);
+    const ids = matchesIn(db, firstId * BUCKETS, [firstId, lastId], lookups, innerBuckets);
     if (ids === undefined) yield* sift(Math.max(firstId, fromId), beforeId);
     else yield* ids.filter((id) => id >= fromId && id < beforeId);
     if (end.beforeId > 0) return;
@@ -310,12 +345,18 @@ function* candidates(context: ReadContext, search: Search, end: End): Generator<
  * `skip` lowers a bound past ids that can't match. The page ends at `fromId`, before it could have
  * asked too many segments. That id does not depend on where the words are, which may be hidden.
  */
-function shortcuts(context: ReadContext, search: Search, words: Lookup[][], beforeId: number) {
+function shortcuts(
+  context: ReadContext,
+  search: Search,
+  words: Lookup[][],
+  beforeId: number,
+  innerBuckets: InnerBuckets,
+) {
   const { db, meta } = context;
   const all = fewIds(context, search);
   if (all === undefined) {
     const fromId = Math.max(search.fromId, db.get(SEGMENT_BACK, beforeId, SEGMENTS_MAX) ?? 0);
-    return { fromId, skip: skipperOf(db, meta.searchIndexed, words, fromId) };
+    return { fromId, skip: skipperOf(db, meta.searchIndexed, words, fromId, innerBuckets) };
   }
   let few = all;
   const skip = (bound: number): number => {
@@ -339,9 +380,9 @@ function fewIds({ db }: ReadContext, { rooms, authorIds }: Search): Float64Array
 /** Finds one page's candidates in ranges that the index lacks. */
 function sieve({ db }: ReadContext, search: Search, end: End) {
   const { query, rooms, authorIds } = search;
-  const patterns = query.phrases.map(
-    ({ words }) => `%${words.slice(0, PATTERN_LENGTH_MAX).replace(/[ ']/g, "%")}%`,
-  );
+  const patterns = query.phrases
+    .map(({ words, forms }) => forms?.outline ?? words)
+    .map((words) => `%${words.slice(0, PATTERN_LENGTH_MAX).replace(/[ ']/g, "%")}%`);
   if (query.has.has("link")) patterns.push("%http%://%");
   const longest = [...patterns.sort((x, y) => y.length - x.length), "%", "%", "%"].slice(0, 3);
   const where = JSON.stringify([...rooms.keys()]);

@@ -1,4 +1,5 @@
-// Search knows no endings. When nothing is found, a word without its ending may do better.
+// Search knows the endings of only some languages. When nothing is found, a word without its
+// ending may do better.
 
 /** Not a filter, a prefix or part of a phrase. */
 const PHRASE_OR_WORD = /["“„«»][^"“”«»]*["“”«»]|(?<!\S)([\p{L}\p{M}]+)(?!\S)/gu;

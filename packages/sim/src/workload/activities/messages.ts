@@ -7,6 +7,8 @@ import type { Activity, Person } from "./person.ts";
 const PENDING_SENDS_MAX = 60;
 /** Each in two spellings. */
 const EMOJI = ["👍", "👍\ufe0f", "❤", "❤\ufe0f"] as const;
+/** Searches ask for these words by another form. */
+const OTHER_FORMS: Readonly<Record<string, string>> = { puts: "putting", answers: "answered" };
 
 function maySend({ client }: Person): boolean {
   return client.pendingSends.size < PENDING_SENDS_MAX;
@@ -57,10 +59,11 @@ async function search(me: Person, linearizable: boolean): Promise<void> {
     : [];
   if (random.chance(0.3)) words.push(name);
   const authorId = words.length === 0 || random.chance(0.3) ? accountId : 0;
-  const typed = words.map((word) => word.replaceAll("ё", "е"));
+  const typed = words.map((word) => OTHER_FORMS[word] ?? word.replaceAll("ё", "е"));
+  const wordForms = words.some((word) => word in OTHER_FORMS) ? "en,de" : undefined;
   const terms = authorId === 0 ? typed : [...typed, `from:@${username}`];
   if (terms.length === 0) return;
-  const sought = { words, authorId, pageSize: random.pick([3, 20, 50]) };
+  const sought = { words, wordForms, authorId, pageSize: random.pick([3, 20, 50]) };
   await calls.search(terms.join(" "), sought, linearizable);
 }
 

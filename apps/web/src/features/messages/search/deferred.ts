@@ -25,6 +25,7 @@ export const additions: DeferredAdditions = {
       search_unknown: unfilled("search.unknown"),
       search_or: unfilled("search.or"),
       search_cut: unfilled("search.cut"),
+      search_ranked: unfilled("search.ranked"),
     },
     TOO_LARGE: { search: unfilled("search.tooLong") },
     ACCOUNT_NOT_FOUND: { search: unfilled("search.nobody") },

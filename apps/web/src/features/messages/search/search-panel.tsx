@@ -23,6 +23,8 @@ const FILTERS: readonly (readonly [filter: string, what: PlainKey])[] = [
 
 /** Only the question is kept. Its hits are fetched again, as some may be deleted by now. */
 const lastSearches = new WeakMap<Chat, { readonly text: string; readonly at: number }>();
+/** Whether the last search was ordered by relevance. */
+const lastOrders = new WeakMap<Chat, boolean>();
 
 export function SearchPanel({ text }: ListPanelProps) {
   return <Search typed={text} prefix="" />;
@@ -39,7 +41,9 @@ function Search({ typed, prefix }: { readonly typed: string; readonly prefix: st
   const last = typed ? { text: typed, at: 0 } : lastSearches.get(chat);
   const start = last?.text.startsWith(prefix) ? last : { text: prefix, at: 0 };
   const [text, setText] = useState(start.text);
-  const { found, shorter, whenFound, loadMore, isBusy, why } = useSearch(text.trim());
+  const [byRelevance, setByRelevance] = useState(lastOrders.get(chat) ?? false);
+  const search = useSearch(text.trim(), byRelevance);
+  const { found, shorter, whenFound } = search;
   const filter = openFilterOf(text);
   const { named } = useNamed(filter?.value, filter?.kind);
   const offered = filter ? offeredFor(filter, named) : [];
@@ -64,7 +68,13 @@ function Search({ typed, prefix }: { readonly typed: string; readonly prefix: st
     lastSearches.set(chat, { text, at });
     if (one.message) showFromPanel(one.message);
   };
-  const isCurrent = isOffering || found?.query === text.trim();
+  const reorder = (next: boolean) => {
+    setByRelevance(next);
+    lastOrders.set(chat, next);
+    list.reset();
+  };
+  const isCurrent =
+    isOffering || (found?.query === text.trim() && found.byRelevance === byRelevance);
   return (
     <ListPanel title={t("search.title")}>
       <div className="search-field">
@@ -83,15 +93,7 @@ function Search({ typed, prefix }: { readonly typed: string; readonly prefix: st
       </div>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: keyboards must reach what scrolls */}
       <div className="listed" tabIndex={0}>
-        {/* Not an alert: half-typed filters fail all the time. */}
-        {!isOffering && <Status text={why} />}
-        {found && !isOffering && <Status className="search-count" text={countOf(found)} />}
-        {shorter && !isOffering && (
-          <QuietButton
-            label={t("search.shorter", { text: shorter })}
-            onClick={() => change(shorter)}
-          />
-        )}
+        {!isOffering && <Outcome search={search} onText={change} onOrder={reorder} />}
         {list.items.length === 0 && (
           <Filters onAdd={(added) => change(`${text.trimEnd()} ${added}`.trimStart())} />
         )}
@@ -103,15 +105,61 @@ function Search({ typed, prefix }: { readonly typed: string; readonly prefix: st
         >
           {(one) => ("ranges" in one ? <Hit hit={one} /> : <Match one={one} isAuthor />)}
         </Listbox>
-        {found?.pageToken && !isOffering && (
-          <QuietButton
-            label={t(isBusy ? "search.looking" : "search.more")}
-            aria-busy={isBusy}
-            onClick={loadMore}
-          />
-        )}
+        {found?.pageToken && !isOffering && <More search={search} />}
       </div>
     </ListPanel>
+  );
+}
+
+interface OutcomeProps {
+  readonly search: ReturnType<typeof useSearch>;
+  readonly onText: (text: string) => void;
+  readonly onOrder: (byRelevance: boolean) => void;
+}
+
+/** What stands above the hits. */
+function Outcome({ search: { found, shorter, why, byRelevance }, onText, onOrder }: OutcomeProps) {
+  return (
+    <>
+      {found && (
+        <div className="search-outcome">
+          <Status className="search-count" text={countOf(found)} />
+          {found.hits.length > 1 && (
+            <div className="row-buttons search-toggles">
+              <Button
+                label={t("search.newest")}
+                aria-pressed={!byRelevance}
+                onClick={() => onOrder(false)}
+              />
+              <Button
+                label={t("search.relevant")}
+                aria-pressed={byRelevance}
+                onClick={() => onOrder(true)}
+              />
+            </div>
+          )}
+        </div>
+      )}
+      {/* Not an alert: half-typed filters fail all the time. */}
+      <Status text={why} />
+      {shorter && (
+        <QuietButton
+          label={t("search.shorter", { text: shorter })}
+          onClick={() => onText(shorter)}
+        />
+      )}
+    </>
+  );
+}
+
+function More({ search: { isBusy, byRelevance, loadMore } }: Pick<OutcomeProps, "search">) {
+  const label = byRelevance ? "search.next" : "search.more";
+  return (
+    <QuietButton
+      label={t(isBusy ? "search.looking" : label)}
+      aria-busy={isBusy}
+      onClick={loadMore}
+    />
   );
 }
 

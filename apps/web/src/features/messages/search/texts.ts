@@ -42,6 +42,10 @@ export const { english, t, unfilled } = catalogue({
   "search.found": "Results",
   "search.looking": "Searching…",
   "search.more": "Show older",
+  "search.next": "Show more",
+  "search.newest": "Newest",
+  "search.relevant": "Most relevant",
+  "search.ranked": "Only recent results are ranked together. Older ones follow.",
 
   "command.search": "Search messages",
 });

@@ -6,6 +6,7 @@ import {
   shorterSearch,
 } from "@parley/client/browser";
 import { useEffect, useEffectEvent } from "react";
+import { locale } from "../../../text/locale.ts";
 import { problemText } from "../../../text/problem-text.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { useAction } from "../../../ui/hooks.ts";
@@ -19,20 +20,26 @@ const ASKED = {
   byDate: true,
 };
 
+/** Those in which the person is likely to write. */
+function ownLanguages(): string {
+  return [locale.language, "en", ...navigator.languages].join();
+}
+
 /** The hits of a query while it is typed. An empty one asks nothing. */
-export function useSearch(query: string) {
+export function useSearch(query: string, byRelevance: boolean) {
   const { client, sync } = useChat();
   const more = useAction();
   const page = (typed: string, pageToken: string, signal?: AbortSignal) =>
     searchLocalDays(
-      (request) => client.search({ ...request, ...ASKED }, { signal }),
+      (request) =>
+        client.search({ ...request, ...ASKED, wordForms: ownLanguages(), byRelevance }, { signal }),
       typed,
       pageToken,
     );
-  const first = useWhileTyping(query, async (signal) => {
+  const first = useWhileTyping(query && `${byRelevance} ${query}`, async (signal) => {
     if (query === "") return undefined;
     more.dismiss();
-    return await page(query, "", signal);
+    return { ...(await page(query, "", signal)), byRelevance };
   });
   const { value: found, setValue, whenFound } = first;
   const missed = found?.hits.length === 0 && !found.note && found.query === query ? query : "";
@@ -55,16 +62,19 @@ export function useSearch(query: string) {
   });
   useEffect(() => sync.onEvents((events) => events.forEach(follow)), [sync]);
   const loadMore = () =>
-    found &&
+    found?.byRelevance === byRelevance &&
     more.run(async () => {
       const next = await page(found.query, found.pageToken);
       setValue((now) =>
-        now?.pageToken === found.pageToken ? { ...next, hits: [...now.hits, ...next.hits] } : now,
+        now?.pageToken === found.pageToken
+          ? { ...next, byRelevance, note: now.note, hits: [...now.hits, ...next.hits] }
+          : now,
       );
     });
   const note = found?.note ? problemText({ reason: "INVALID_ARGUMENT", ...found.note }) : "";
   return {
     found,
+    byRelevance,
     /** A query like this one that has hits, if this one has none. */
     shorter: shorter?.missed === missed ? shorter.text : undefined,
     whenFound,

@@ -1,0 +1,189 @@
+// A compound is in the bucket of its beginning, so its later parts could be in any bucket. For each
+// span of revisions, a Bloom filter tells which buckets have four given letters inside a word.
+// A reader builds the filters in memory as its searches reach the spans. They hold no words, and
+// decide only which buckets are read.
+import { onePer } from "../collections.ts";
+import { type Connection, query } from "../sql/database.ts";
+import { type InnerBuckets, type Range, readBucket } from "./buckets.ts";
+import { withFileNames } from "./file-names.ts";
+import { BUCKETS, forEachTerm, HEAD_BYTES_MIN, invert, PART_BYTES_MIN } from "./postings.ts";
+import { SEGMENT_REVISIONS } from "./segments.ts";
+import { firstBucketOf, rangeOf, SEGMENTS_OF, spanOf } from "./summaries.ts";
+import { indexedForm } from "./words.ts";
+
+/** A filter has a bit for each hash, so it takes 128 KiB. */
+const HASH_BITS = 20;
+const MULTIPLIERS = [0x9e3779b1, 0x85ebca6b, 0xc2b2ae35];
+/** 32 MiB, for 16 million revisions. Beyond them, the filter of the oldest span goes (P11). */
+const FILTERS_MAX = 256;
+/** One page adds so many segments to filters. It reads all buckets of those that are left. */
+const SEGMENTS_ADDED_MAX = 1_024;
+/** With more changed text than this since the last search, the filters are built anew. */
+const CHANGED_CHARACTERS_MAX = 1024 * 1024;
+/** Each changed message counts as so many more. */
+const MESSAGE_COST = 128;
+const ALL_BUCKETS = Array.from({ length: BUCKETS }, (_, bucket) => bucket);
+
+const CHANGED = query<[id: number, body: string, exact: number, attachments: Uint8Array | null]>(
+  `SELECT m.id, m.body, m.exact, m.attachments FROM rooms r CROSS JOIN messages m
+   ON m.room_id = r.id WHERE r.id IN (SELECT value FROM json_each(?2))
+   AND r.activity_revision > ?1 AND m.changed_revision > 0 AND m.changed_revision > ?1`,
+);
+
+interface Position {
+  readonly appliedIndex: number;
+  readonly searchIndexed: number;
+}
+
+class Filter {
+  /** It has the words of the span's messages before this id. */
+  nextId: number;
+  readonly #bits = new Int32Array(2 ** HASH_BITS / 32);
+
+  constructor(firstId: number) {
+    this.nextId = firstId;
+  }
+
+  add(bucket: number, terms: Uint8Array): void {
+    const bits = this.#bits;
+    forEachTerm(terms, (start, end) => {
+      // Compounds are in ASCII, once folded.
+      if ((terms[start] as number) >= 0x80) return;
+      for (let at = start + HEAD_BYTES_MIN; at + PART_BYTES_MIN <= end; at++) {
+        const letters = lettersAt(terms, at);
+        for (const multiplier of MULTIPLIERS) {
+          const bit = bitOf(letters, multiplier, bucket);
+          bits[bit >>> 5] = (bits[bit >>> 5] as number) | (1 << bit);
+        }
+      }
+    });
+  }
+
+  /** Adds a segment or a summary. False if one of its buckets can't be read. */
+  addAll(db: Connection, firstBucketId: number, lastId: number): boolean {
+    for (const bucket of ALL_BUCKETS) {
+      const terms = readBucket(db, firstBucketId + bucket, lastId);
+      if (terms === undefined) return false;
+      this.add(bucket, terms);
+    }
+    this.nextId = lastId + 1;
+    return true;
+  }
+
+  bucketsWith(part: Uint8Array): number[] {
+    let buckets = ALL_BUCKETS;
+    for (let at = 0; at + PART_BYTES_MIN <= part.length && buckets.length > 0; at++) {
+      const letters = lettersAt(part, at);
+      for (const multiplier of MULTIPLIERS) {
+        buckets = buckets.filter((bucket) => {
+          const bit = bitOf(letters, multiplier, bucket);
+          return (this.#bits[bit >>> 5] as number) & (1 << bit);
+        });
+      }
+    }
+    return buckets;
+  }
+}
+
+function lettersAt(bytes: Uint8Array, start: number): number {
+  let letters = 0;
+  for (let at = start; at < start + PART_BYTES_MIN; at++)
+    letters = (letters << 8) | (bytes[at] as number);
+  return letters;
+}
+
+/** The bits of all buckets lie side by side, so testing them reads memory once. */
+function bitOf(letters: number, multiplier: number, bucket: number): number {
+  return (Math.imul(letters, multiplier) >>> (32 - HASH_BITS)) ^ bucket;
+}
+
+class Filters {
+  readonly #db: Connection;
+  readonly #bySpan = new Map<number, Filter>();
+  /** By room, the revision up to which the filters have its edits. Otherwise `#firstRevision`. */
+  readonly #revisions = new Map<number, number>();
+  #firstRevision = 0;
+  #indexedId = 0;
+  #segmentsLeft = 0;
+
+  constructor(db: Connection) {
+    this.#db = db;
+  }
+
+  /** Begins a page, with the words that edits have brought to its rooms since their last one. */
+  catchUp({ appliedIndex, searchIndexed }: Position, roomIds: readonly number[]): void {
+    if (this.#bySpan.size === 0 || !this.#addChanged(roomIds)) {
+      this.#bySpan.clear();
+      this.#revisions.clear();
+      this.#firstRevision = appliedIndex;
+    }
+    for (const roomId of roomIds) this.#revisions.set(roomId, appliedIndex);
+    this.#indexedId = searchIndexed;
+    this.#segmentsLeft = SEGMENTS_ADDED_MAX;
+  }
+
+  /** False if there was too much. */
+  #addChanged(roomIds: readonly number[]): boolean {
+    const changed = Map.groupBy(roomIds, (id) => this.#revisions.get(id) ?? this.#firstRevision)
+      .entries()
+      .flatMap(([revision, ids]) => this.#db.iterate(CHANGED, revision, JSON.stringify(ids)));
+    let characters = 0;
+    for (const [id, body, exact, attachments] of changed) {
+      const text = indexedForm(withFileNames({ body, exact: exact === 1, attachments }));
+      characters += MESSAGE_COST + Math.max(body.length, text.length);
+      if (characters > CHANGED_CHARACTERS_MAX) return false;
+      const filter = this.#bySpan.get(spanOf(id));
+      if (filter === undefined || id >= filter.nextId) continue;
+      const buckets = invert(new Map([[0, text]]), Buffer.byteLength(text));
+      for (const [bucket, terms] of buckets.entries()) filter.add(bucket, terms);
+    }
+    return true;
+  }
+
+  /** The span's filter, extended as far as the index allows. */
+  extended(span: number): Filter {
+    const [firstId, lastId] = rangeOf(span);
+    let filter = this.#bySpan.get(span);
+    if (filter === undefined) {
+      if (this.#bySpan.size === FILTERS_MAX) this.#bySpan.delete(Math.min(...this.#bySpan.keys()));
+      filter = new Filter(Math.max(1, firstId));
+      this.#bySpan.set(span, filter);
+      if (lastId <= this.#indexedId) filter.addAll(this.#db, firstBucketOf(span), lastId);
+    }
+    if (filter.nextId > Math.min(lastId, this.#indexedId)) return filter;
+    for (const [fromId, toId] of this.#db.all(SEGMENTS_OF, filter.nextId, lastId)) {
+      if (fromId > filter.nextId || toId < filter.nextId || this.#segmentsLeft === 0) break;
+      this.#segmentsLeft -= 1;
+      if (!filter.addAll(this.#db, fromId * BUCKETS, toId)) break;
+    }
+    return filter;
+  }
+}
+
+const filtersOf = onePer((db: Connection) => new Filters(db));
+
+/** For one page of a search in these rooms. It reads and keeps nothing until it is called. */
+export function innerBucketsAt(
+  db: Connection,
+  position: Position,
+  roomIds: readonly number[],
+): InnerBuckets {
+  let current: { span: number; filter: Filter; byPart: Map<Uint8Array, number[]> } | undefined;
+  const inSpan = (span: number, part: Uint8Array, lastId: number): number[] => {
+    if (current === undefined) filtersOf(db).catchUp(position, roomIds);
+    if (current?.span !== span)
+      current = { span, filter: filtersOf(db).extended(span), byPart: new Map() };
+    const { filter, byPart } = current;
+    if (filter.nextId <= Math.min(lastId, rangeOf(span)[1])) return ALL_BUCKETS;
+    const buckets = byPart.get(part) ?? filter.bucketsWith(part);
+    byPart.set(part, buckets);
+    return buckets;
+  };
+  return (part, [firstId, lastId]: Range) => {
+    const span = spanOf(firstId);
+    // A segment may reach into the next span. One that is longer than usual has no messages.
+    if (spanOf(lastId) === span || lastId - firstId > SEGMENT_REVISIONS)
+      return inSpan(span, part, lastId);
+    return [...new Set([...inSpan(span + 1, part, lastId), ...inSpan(span, part, lastId)])];
+  };
+}
