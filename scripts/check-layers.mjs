@@ -154,7 +154,6 @@ const LAYERS = {
     "@radix-ui/react-popover",
     "@radix-ui/react-tabs",
     "@tanstack/react-virtual",
-    "chrono-node/*",
     "emojibase-data",
     "frimousse",
     "highlight.js",

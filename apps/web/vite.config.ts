@@ -134,10 +134,6 @@ export default defineConfig({
             { name: "parts", test: /\/web\/src\/(?!.*\/on-demand\/).*(?:\.tsx|\/deferred\.ts)$/ },
           ],
         },
-        chunkFileNames: ({ facadeModuleId }) => {
-          const [, language] = /chrono-node\/.*\/locales\/(\w+)\//.exec(facadeModuleId ?? "") ?? [];
-          return `assets/${language ? `language-${language}-times` : "[name]"}-[hash].js`;
-        },
         entryFileNames: ({ name }) =>
           name === "service-worker" ? "sw.js" : "assets/[name]-[hash].js",
       },

@@ -90,9 +90,8 @@ async function keptLanguage(): Promise<string> {
   return (await (await caches.match(LANGUAGE_KEY, { cacheName: NODES_CACHE }))?.text()) ?? "en";
 }
 
-/** The library for times names its files by the language alone, such as `pt`. */
 function filesOf(language: string): string[] {
-  const starts = [`${language}-texts`, `${language}-emoji`, `${language.split("-")[0]}-times`];
+  const starts = [`${language}-texts`, `${language}-emoji`];
   return build.files.filter((path) =>
     starts.some((start) => path.startsWith(LANGUAGE_FILES + start)),
   );

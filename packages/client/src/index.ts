@@ -46,6 +46,7 @@ export {
   isPollClosed,
   isResting,
   isRoomCopy,
+  isTimeZone,
   isTooShortKeyword,
   keywordsIn,
   type LaterItem,

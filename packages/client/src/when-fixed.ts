@@ -11,6 +11,8 @@ export type When =
       readonly isRepeated: boolean;
       /** The other reading of a time such as "at 3", which lacks am or pm. Ask which is meant. */
       readonly otherAtMs?: number;
+      /** The two readings come from a zone's abbreviation, such as CST on a device in China. */
+      readonly isZoneAmbiguous?: boolean;
     }
   /** `skipped`: the clocks jump over it. `far`: beyond what the servers take. */
   | { readonly kind: "unknown" | "invalid" | "skipped" | "past" | "far" };
@@ -27,6 +29,8 @@ const CLOCK = /^(at )?(\d\d?)(?:[:.](\d\d)(:\d\d(?:\.\d{1,3})?)?)? ?([ap]m)? ?(z
 
 /** Without am, pm or a leading zero, these hours may be of the night or of the afternoon. */
 const DOUBTFUL = /^(?:at )?([1-6])([:.]\d\d)?$/;
+
+export const isAmbiguousClock = (clock: string): boolean => DOUBTFUL.test(clock);
 
 /** Durations, and a day before a time. Here a slip such as 25:00 is noticed. */
 export function fixedWhenOf(typed: string, nowMs: number): When {
@@ -57,7 +61,7 @@ function onNextDay(day: string | undefined, clock: string, nowMs: number): When 
   return day === undefined && when.kind === "past" ? onDay(dayAfter(today, 1), clock, nowMs) : when;
 }
 
-function dayAfter(day: string, count: number): string {
+export function dayAfter(day: string, count: number): string {
   return utcDay(midnightMs(day, "utc") + count * UNIT_MS.d);
 }
 

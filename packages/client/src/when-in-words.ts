@@ -3,10 +3,14 @@
 import { casual, type ParsedResult } from "chrono-node/en";
 import { localDate } from "./platform.ts";
 
-/** A moment, or a day and a time on this device's clock. Either of those may be missing. */
-export type Phrase =
-  | { readonly atMs: number }
-  | { readonly day: string | undefined; readonly clock: string | undefined };
+/** A day and a time on this device's clock. Either may be missing. */
+interface LocalTime {
+  readonly day: string | undefined;
+  readonly clock: string | undefined;
+}
+
+/** A moment has `local` if its zone's abbreviation may also mean this device's zone. */
+export type Phrase = LocalTime | { readonly atMs: number; readonly local?: LocalTime };
 
 const ZONE = /(?:\b[A-Z]{2,5}(?:[+-]\d\d?)?|[+-]\d\d:?\d\d|\b(?:utc|gmt|[cemp][ds]t|ces?t))$/;
 /** The order of day and month in 4/5 depends on the writer. The others begin a sentence. */
@@ -20,12 +24,25 @@ export function phraseOf(text: string, nowMs: number): Phrase | undefined {
   if (found?.text !== text || found.end || NO_MOMENT.test(text)) return undefined;
   const { start } = found;
   if (start.tags().has("result/relativeDateAndTime")) return { atMs: start.date().getTime() };
-  if (start.isCertain("timezoneOffset"))
-    return ZONE.test(text) ? { atMs: start.date().getTime() } : undefined;
+  const local = { day: dayOf(found, nowMs), clock: clockOf(found) };
+  if (start.isCertain("timezoneOffset")) {
+    if (!ZONE.test(text)) return undefined;
+    const atMs = start.date().getTime();
+    return isZoneAmbiguous(found) ? { atMs, local } : { atMs };
+  }
   // A month alone is no day, and "may" is mostly a verb.
   if (start.isCertain("month") && !start.isCertain("day") && !/^next|^in /i.test(text))
     return undefined;
-  return { day: dayOf(found, nowMs), clock: clockOf(found) };
+  return local;
+}
+
+/** chrono-node knows one zone for CST or IST, but this device's may have the same initials. */
+function isZoneAmbiguous({ start, text }: ParsedResult): boolean {
+  const date = start.date();
+  const abbreviation = /\b[A-Z]{3}$/.exec(text.toUpperCase())?.[0];
+  if (!abbreviation || start.get("timezoneOffset") === -date.getTimezoneOffset()) return false;
+  const parts = new Intl.DateTimeFormat("en", { timeZoneName: "long" }).formatToParts(date);
+  return parts.at(-1)?.value.replace(/[a-z ]/g, "") === abbreviation;
 }
 
 function dayOf({ start, text }: ParsedResult, nowMs: number): string | undefined {

@@ -192,10 +192,10 @@ describe("languages", () => {
         );
         return all
           .flat()
-          .flatMap(({ url }) => /language-([\w-]+?-(?:texts|emoji|times))/.exec(url)?.[1] ?? [])
+          .flatMap(({ url }) => /language-([\w-]+?-(?:texts|emoji))/.exec(url)?.[1] ?? [])
           .sort();
       });
-    await expect.poll(stored).toEqual(["ja-emoji", "ja-texts", "ja-times"]);
+    await expect.poll(stored).toEqual(["ja-emoji", "ja-texts"]);
     await composer(page).fill("/remind 明日9時 会議");
     await composer(page).press("Enter");
     await expect

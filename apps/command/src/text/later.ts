@@ -1,5 +1,5 @@
 // How reminders and scheduled messages look on a terminal, and how their times are read.
-import type { When } from "@parley/client/when";
+import type { TimedText, When } from "@parley/client/when";
 import { pc } from "@parley/platform/colours";
 import { type LaterItem, ParleyError } from "@parley/protocol";
 import { typedFormOf } from "@parley/protocol/text";
@@ -45,6 +45,17 @@ function momentOf(when: When): Moment {
   return when;
 }
 
+/** Refuses a line that has words of a time which were not understood, and names them. */
+export function checkUnderstood({ unread }: TimedText): void {
+  if (unread.length === 0) return;
+  const problem = `Parley isn't sure how to read "${printable(unread.join(" … "))}".`;
+  const advice = "Put the text after it, in quotes if it names a time itself.";
+  throw new ParleyError("INVALID_ARGUMENT", `${problem} ${FLAWS.unknown} ${advice}`);
+}
+
+const remedy = ({ isZoneAmbiguous }: Moment): string =>
+  isZoneAmbiguous ? "write the zone as an offset like +08:00" : "add am or pm";
+
 const repeatRemark = ({ isRepeated }: Moment): string =>
   isRepeated ? " (the first time, before the clocks go back)" : "";
 
@@ -52,7 +63,7 @@ const repeatRemark = ({ isRepeated }: Moment): string =>
 export function dueOf(when: When): Due {
   const moment = momentOf(when);
   const { atMs, otherAtMs } = moment;
-  const doubt = otherAtMs ? ` (add am or pm if you meant ${clockTime(otherAtMs)})` : "";
+  const doubt = otherAtMs ? ` (${remedy(moment)} if you meant ${clockTime(otherAtMs)})` : "";
   const said = shortTime(atMs, 0) + repeatRemark(moment) + doubt;
   return { dueAtMs: atMs, otherDueAtMs: otherAtMs, said };
 }
@@ -67,7 +78,7 @@ export function certainDueOf(when: When): Due {
   const moment = momentOf(when);
   const { atMs, otherAtMs } = moment;
   if (otherAtMs !== undefined) {
-    const question = `Do you mean ${clockTime(atMs)} or ${clockTime(otherAtMs)}? Add am or pm.`;
+    const question = `Do you mean ${clockTime(atMs)} or ${clockTime(otherAtMs)}? Please ${remedy(moment)}.`;
     throw new ParleyError("INVALID_ARGUMENT", question);
   }
   return { dueAtMs: atMs, said: `${dayName(atMs)}, ${clockTime(atMs)}${repeatRemark(moment)}` };

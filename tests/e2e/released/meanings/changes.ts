@@ -14,10 +14,18 @@ export interface Change {
   covers(difference: Difference): boolean;
 }
 
-/** Wrong results of the last release. A new meaning for input that was read rightly is none. */
-export const CORRECTIONS: readonly Change[] = [];
-
 const textAfterTime = (meaning: unknown) => (meaning as { rest: string }).rest;
+const ENDS_WITH_DAY = /(day|day after|tomorrow|3 April|Dec 5th|\d{4}-\d\d-\d\d),?$/i;
+
+/** Wrong results of the last release. A new meaning for input that was read rightly is none. */
+export const CORRECTIONS: readonly Change[] = [
+  {
+    documentedAs: "a day or a repeat just before a closing time",
+    readers: [reminders],
+    covers: ({ text, before }) =>
+      !text.endsWith(textAfterTime(before)) && ENDS_WITH_DAY.test(textAfterTime(before)),
+  },
+];
 
 export const CHANGES_IN_0_4_0: readonly Change[] = [
   {

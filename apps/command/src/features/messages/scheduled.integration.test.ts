@@ -85,8 +85,9 @@ test("the command schedules, reminds, lists and changes", async () => {
     const { due_at_ms, other_due_at_ms } = await json(...args);
     expect(due_at_ms - other_due_at_ms).toBe(12 * 3_600_000);
   }
+  expect(await run("remind", "in 10 minutes to call Tom")).toMatch(/^0 /);
   const listed = await run("later");
-  for (const text of ["call Bob", "3pm slot is free", "rest"])
+  for (const text of ["call Bob", "call Tom", "3pm slot is free", "rest"])
     expect(listed).toContain(`reminder: ${text}\n`);
 
   const flags = ["--every", "weekday", "--to", "lobby", "--time-zone", "Asia/Tokyo"];
@@ -139,6 +140,14 @@ test("the terminal chat shows what is due, once, and sends on time", async () =>
   chat.enter(`/later edit ${scheduled.id} Hello, all`);
   chat.enter(`/later send ${scheduled.id}`);
   await shows(/#2 .*ann.*: Hello, all/);
+  chat.enter("/remind every other friday at 4pm pay");
+  await shows(/how to read "every other friday at 4pm"/);
+  chat.enter("/remind @ben tomorrow sign");
+  await shows(/only yourself or the open room/);
+  chat.enter("/remind @room every friday at 4pm pay");
+  await shows(/reminder to this room set for every Fri at 16:00/);
+  const { reminders } = await client.call("listRoomReminders", { roomId });
+  expect(reminders).toMatchObject([{ item: { text: "⏰ pay" } }]);
   chat.quit();
   await ended;
 });

@@ -1,7 +1,12 @@
 // Reminders and scheduled messages. `send --at` is in sending.ts.
 
 import { ownTimeZone } from "@parley/client";
-import { leadingWhen, reminderOf, type When, whenOf } from "@parley/client/when";
+import {
+  readReminder,
+  readScheduledMessage,
+  type TypedReminder,
+  whenOf,
+} from "@parley/client/when";
 import { UsageError } from "@parley/platform/usage-error";
 import { minuteOfDay, type Repeat } from "@parley/protocol";
 import { type Connected, serverTime } from "../../connect/connection.ts";
@@ -11,24 +16,23 @@ import { fromOne, messageNumber } from "../../framework/arguments.ts";
 import { argument, type Commands, option, rest, under } from "../../framework/entry.ts";
 import { slash, splitFirst } from "../../terminal/slash.ts";
 import { shortTime, staleRemark } from "../../text/format.ts";
-import { certainDueOf, dueOf, laterLine, WHEN_HELP, withDue } from "../../text/later.ts";
+import {
+  certainDueOf,
+  checkUnderstood,
+  dueOf,
+  laterLine,
+  WHEN_HELP,
+  withDue,
+} from "../../text/later.ts";
+import { printLines } from "../../text/lines.ts";
 import { describeRepeat, EVERY_HELP, parseEvery, type RepeatDays } from "../../text/repeat.ts";
 import { titlesOf } from "../../text/rooms.ts";
+import { hasTimeAndText, readReminderArguments } from "./reminder-arguments.ts";
 
 const WHEN = argument("<when>", WHEN_HELP);
 const ID = argument("<id>", "its number in `parley scheduled list`", fromOne);
-
-/** Without quotes, a time goes on in the next arguments. An argument with spaces is text. */
-function reminderIn(first: string, words: readonly string[], nowMs: number): [When, string] {
-  const quoted = words.findIndex((word) => /\s/.test(word));
-  for (let count = quoted === -1 ? words.length : quoted; count >= 0; count -= 1) {
-    const time = [first, ...words.slice(0, count)].join(" ");
-    const { when, rest: left } = leadingWhen(time, nowMs);
-    if (when.kind !== "unknown" && left === "") return [when, words.slice(count).join(" ")];
-  }
-  const { when, rest: text } = reminderOf([first, ...words].join(" "), nowMs);
-  return [when, text];
-}
+const TIME_IN_TEXT =
+  "warning: The text also names a day, a time or a repeat, which did not count. If that is right, put the text in quotes.";
 
 interface RepeatingReminder {
   readonly repeat: Repeat;
@@ -44,6 +48,16 @@ function repeatingFromFlag(
   if (minute === undefined || /^[ap]\.?m\.?$/i.test(words[0] ?? ""))
     throw new UsageError("With --every, name a time of the 24-hour clock, such as 9:30 or 16:00.");
   return { repeat: { ...days, minute, timeZone: ownTimeZone() }, text: words.join(" ") };
+}
+
+function repeatingFromWords({
+  when,
+  repeat,
+  text,
+}: Omit<TypedReminder, "target">): RepeatingReminder | undefined {
+  // Of "every day at 3", a guess would be wrong every day.
+  if (repeat) certainDueOf(when);
+  return repeat && { repeat, text };
 }
 
 async function addRepeating(
@@ -71,16 +85,18 @@ export const commands: Commands = {
       zone: option("--time-zone <name>", "of a repeating reminder (default: this machine's)"),
       to: option("--to <room>", "send a repeating reminder to this room"),
     },
-    check({ words, room, seq }) {
+    check({ when, words, room, seq }) {
       if ((room === undefined) !== (seq === undefined))
         throw new UsageError("--room and --message go together.");
-      if (words.length === 0 && seq === undefined)
+      if (words.length === 0 && seq === undefined && !hasTimeAndText(when))
         throw new UsageError("Add a text, or name a message with --room and --message.");
     },
     async run({ when, words, room, seq = 0, every, zone, to }, connected) {
       const { client, call, print } = connected;
-      const [time, text] = reminderIn(when, words, serverTime(client));
-      const repeating = every && repeatingFromFlag(every, when, words);
+      const typed = readReminderArguments(when, words, serverTime(client));
+      const { when: time, text } = typed;
+      if (!every) checkUnderstood(typed);
+      const repeating = every ? repeatingFromFlag(every, when, words) : repeatingFromWords(typed);
       if (repeating && seq > 0) throw new UsageError("A reminder of a message can't repeat.");
       if (repeating) return addRepeating(connected, repeating, to, zone);
       if ((to ?? zone) !== undefined)
@@ -93,6 +109,7 @@ export const commands: Commands = {
       const roomId = found ? found.id : 0;
       const reply = await call("addReminder", { dueAtMs: due.dueAtMs, text, roomId, seq });
       print(withDue(reply, due), `Reminder ${reply.id} is set for ${due.said}.`);
+      if (typed.hasTimeInText) printLines([TIME_IN_TEXT], process.stderr);
     },
   }),
 
@@ -145,16 +162,25 @@ export const commands: Commands = {
 
 export const slashCommands = [
   slash(
-    "/remind WHEN TEXT|#N",
-    "set a reminder: /remind 20m tea, /remind tomorrow #12",
+    "/remind [@room] WHEN TEXT|#N",
+    "set a reminder: /remind 20m tea, /remind tomorrow #12, /remind every friday report",
     async ({ client, open, out }, args) => {
-      const { when, rest: text } = reminderOf(args.all || args.fail(), serverTime(client));
-      const { dueAtMs, said } = certainDueOf(when);
-      const about = /^#\d+$/.test(text)
-        ? { roomId: open.require().id, seq: args.number(text) }
-        : { text: text || args.fail() };
-      await client.call("addReminder", { dueAtMs, ...about });
-      out.note(`reminder set for ${said}; see /later`);
+      const typed = readReminder(args.all || args.fail(), serverTime(client));
+      const { target, repeat } = typed;
+      if (target === "other") args.fail("You can remind only yourself or the open room. ");
+      checkUnderstood(typed);
+      const { dueAtMs, said } = certainDueOf(typed.when);
+      const text = typed.text || args.fail();
+      const roomId = target === "room" ? open.require().id : 0;
+      if (/^#\d+$/.test(text)) {
+        if (repeat || roomId !== 0)
+          args.fail("A reminder of a message comes once, and only to you. ");
+        await open.call("addReminder", { dueAtMs, seq: args.number(text) });
+      } else if (repeat) await client.call("addRepeatingReminder", { repeat, text, roomId });
+      else if (roomId !== 0) await open.call("scheduleMessage", { dueAtMs, body: `⏰ ${text}` });
+      else await client.call("addReminder", { dueAtMs, text });
+      const what = roomId === 0 ? "reminder" : "reminder to this room";
+      out.note(`${what} set for ${repeat ? describeRepeat(repeat) : said}; see /later`);
     },
   ),
 
@@ -162,9 +188,10 @@ export const slashCommands = [
     "/schedule WHEN TEXT",
     "send a message later: /schedule monday 9:00 Good morning",
     async ({ client, open, out }, args) => {
-      const { when, rest: body } = leadingWhen(args.all || args.fail(), serverTime(client));
-      const { dueAtMs, said } = certainDueOf(when);
-      await open.call("scheduleMessage", { dueAtMs, body: body || args.fail() });
+      const typed = readScheduledMessage(args.all || args.fail(), serverTime(client));
+      checkUnderstood(typed);
+      const { dueAtMs, said } = certainDueOf(typed.when);
+      await open.call("scheduleMessage", { dueAtMs, body: typed.text || args.fail() });
       out.note(`scheduled for ${said}; see /later`);
     },
   ),

@@ -13,13 +13,13 @@ import {
 } from "@parley/client/browser";
 import { useId, useState, useSyncExternalStore } from "react";
 import type { SettingProps } from "../../core/feature.ts";
-import { dateFormat } from "../../text/locale.ts";
 import { useChat, useSupport } from "../../ui/chat-context.ts";
 import { Choice, Field, Form, Switch } from "../../ui/form.tsx";
 import { bytesOf, clockTime } from "../../ui/format.ts";
 import { useStore } from "../../ui/hooks.ts";
 import { Alert, Button, Status } from "../../ui/parts.tsx";
 import { Unsaved, useTyped } from "../../ui/typed.tsx";
+import { WeekdayPicker } from "../../ui/weekday-picker.tsx";
 import { chooseNotify, notifyChoice, notifySettings } from "./notify-choice.ts";
 import { PauseChoice } from "./pause.tsx";
 import { notificationsOf } from "./state.ts";
@@ -33,7 +33,6 @@ const levelOptions = () =>
     [LEVELS.nothing, t("level.nothing")],
   ] as const;
 const HALF_HOURS = Array.from({ length: 48 }, (_, at) => at * 30);
-const WEEK = [1, 2, 3, 4, 5, 6, 7];
 const NIGHT = { startMinute: 22 * 60, endMinute: 7 * 60 };
 
 type Change = Partial<Omit<NotificationSettings, "rooms">> & {
@@ -158,27 +157,12 @@ function QuietHoursChoice({ settings: { quietHours: hours }, change }: PartProps
 
 function QuietDaysChoice({ settings: { quietDays }, change }: PartProps) {
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
-  const days = quietDays?.days ?? [];
-  const toggle = (day: number) => {
-    const next = WEEK.filter((one) => days.includes(one) !== (one === day));
-    void change({ quietDays: { days: next, timeZone } });
-  };
-  // 2024 began on a Monday.
-  const nameOf = (day: number, weekday: "short" | "long") =>
-    dateFormat({ weekday })(new Date(2024, 0, day).getTime());
   return (
-    <fieldset className="quiet-days">
-      <legend>{t("days.label")}</legend>
-      {WEEK.map((day) => (
-        <Button
-          key={day}
-          label={nameOf(day, "short")}
-          title={nameOf(day, "long")}
-          aria-pressed={days.includes(day)}
-          onClick={() => toggle(day)}
-        />
-      ))}
-    </fieldset>
+    <WeekdayPicker
+      label={t("days.label")}
+      days={quietDays?.days ?? []}
+      onChange={(days) => change({ quietDays: { days, timeZone } })}
+    />
   );
 }
 

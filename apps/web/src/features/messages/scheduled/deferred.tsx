@@ -1,7 +1,7 @@
 import type { DeferredAdditions } from "../../../core/feature.ts";
 import { goToView } from "../../../ui/route.ts";
 import { ViewEntry } from "../../../ui/sidebar-entry.tsx";
-import { RemindItem, remindCommand } from "./remind.tsx";
+import { RemindItem, RoomRemindersItem } from "./remind.tsx";
 import { ScheduledLine, SendLaterButton } from "./send-later.tsx";
 import { isDue, useLater } from "./state.ts";
 import { t, unfilled } from "./texts.ts";
@@ -9,6 +9,7 @@ import { t, unfilled } from "./texts.ts";
 export const additions: DeferredAdditions = {
   sidebarEntries: [{ rank: 50, barRank: 15, View: LaterEntry }],
   messageMenu: [{ rank: 25, View: RemindItem }],
+  roomMenu: [{ rank: 30, View: RoomRemindersItem, isForVisitors: true }],
   composerButtons: [{ rank: 10, View: SendLaterButton }],
   underMessages: [{ rank: 7, View: ScheduledLine }],
   commands: [
@@ -17,7 +18,8 @@ export const additions: DeferredAdditions = {
       name: "remind",
       syntax: "any",
       about: () => t("command.remind"),
-      run: remindCommand,
+      run: async (context, line) =>
+        (await import("./on-demand/remind-command.tsx")).remindCommand(context, line),
     },
     {
       rank: 54,
@@ -30,7 +32,7 @@ export const additions: DeferredAdditions = {
   problems: {
     INVALID_ARGUMENT: { due: unfilled("later.badTime"), reminder: unfilled("later.badText") },
     TOO_LARGE: { reminder: unfilled("later.longText") },
-    LIMIT_REACHED: { later: unfilled("later.limit") },
+    LIMIT_REACHED: { later: unfilled("later.limit"), reminders: unfilled("later.roomLimit") },
   },
 };
 

@@ -16,6 +16,7 @@ import { useOpenDialog } from "../../../ui/open-dialog.ts";
 import { Alert, Button } from "../../../ui/parts.tsx";
 import { linkTo } from "../../../ui/route.ts";
 import { dueName } from "./moments.ts";
+import { repeatName } from "./repeat-name.ts";
 import { ScheduledEditor } from "./scheduled-editor.tsx";
 import { isDue, useLater } from "./state.ts";
 import { t } from "./texts.ts";
@@ -49,15 +50,17 @@ function LaterCard({ isEdited, ...props }: CardProps & { readonly isEdited: bool
     onEdit();
     card.current?.focus({ preventScroll: true });
   };
+  const when = dueName(item.dueAtMs, nowMs);
   const Content = item.isMessage ? Scheduled : Reminder;
   return (
     <li className="later-card" data-due={isDue(item)} tabIndex={-1} ref={card}>
       <div>
         <small>
-          <Icon name="clock" /> {dueName(item.dueAtMs, nowMs)}
+          <Icon name="clock" /> {item.repeat ? repeatName(item.repeat) : when}
           {item.isMessage && <Destination item={item} />}
         </small>
         {isEdited ? <ScheduledEditor item={item} onClose={close} /> : <Content item={item} />}
+        {item.repeat && <small>{t("later.next", { when })}</small>}
       </div>
       {!isEdited && <Acts {...props} />}
     </li>
@@ -76,7 +79,9 @@ function Destination({ item: { roomId, threadRootSeq } }: Pick<CardProps, "item"
   );
 }
 
-function Scheduled({ item }: Pick<CardProps, "item">) {
+export function Scheduled({ item }: Pick<CardProps, "item">) {
+  const room = useStore(useChat().sync.rooms).rooms.find(({ id }) => id === item.roomId);
+  const failure = room?.archived ? t("later.failedArchived") : failures()[item.failure];
   return (
     <>
       <div className="body">
@@ -87,7 +92,7 @@ function Scheduled({ item }: Pick<CardProps, "item">) {
           <Icon name="attach" /> <bdi>{item.fileNames.map(plainName).join(", ")}</bdi>
         </small>
       )}
-      {isDue(item) && <p className="problem">{failures()[item.failure] ?? t("later.failed")}</p>}
+      {isDue(item) && <p className="problem">{failure ?? t("later.failed")}</p>}
     </>
   );
 }
@@ -108,6 +113,11 @@ function Reminder({ item: { text, about, roomId } }: Pick<CardProps, "item">) {
   );
 }
 
+export function confirmStop({ text: body, exact }: LaterItem): Promise<boolean> {
+  const text = excerptOf({ body, exact });
+  return confirm({ title: t("later.confirmStop"), text, action: t("later.stop") });
+}
+
 function Acts({ item, run, onEdit }: CardProps) {
   const { id, isMessage, dueAtMs } = item;
   const text = { body: item.text, exact: item.exact };
@@ -122,6 +132,14 @@ function Acts({ item, run, onEdit }: CardProps) {
       other?.querySelector("button") ?? card?.parentElement?.closest<HTMLElement>("[tabindex]");
     if (await run(() => client.call(operation, { id }))) next?.focus({ preventScroll: true });
   };
+  if (item.repeat) {
+    const stop = async () => (await confirmStop(item)) && end("removeLater");
+    return (
+      <div className="row-buttons" ref={acts}>
+        <Button label={t("later.stop")} onClick={stop} />
+      </div>
+    );
+  }
   const move = t(isDue(item) && !isMessage ? "later.snooze" : "later.move");
   const ask = () =>
     open(({ onClose }) => (

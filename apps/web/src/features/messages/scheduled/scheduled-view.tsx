@@ -2,22 +2,27 @@
 
 import { SINCE_0_3_0 } from "@parley/client/browser";
 import { useSupport } from "../../../ui/chat-context.ts";
+import { partOnDemand } from "../../../ui/lazy.tsx";
 import { useOpenDialog } from "../../../ui/open-dialog.ts";
 import { EmptyState, QuietButton, Status } from "../../../ui/parts.tsx";
 import { SavedGroup, useSavedList } from "../saved/saved-group.tsx";
 import { DraftGroup, useDrafts } from "./draft-group.tsx";
-import { NewReminder } from "./remind.tsx";
 import { DueGroup, Group } from "./scheduled-card.tsx";
 import { isDue, useLater } from "./state.ts";
 import { t } from "./texts.ts";
+
+const NewReminder = partOnDemand(
+  async () => (await import("./on-demand/new-reminder.tsx")).NewReminder,
+);
 
 export function LaterView() {
   const open = useOpenDialog();
   const support = useSupport(SINCE_0_3_0);
   const hasLater = support === "supported";
   const items = useLater() ?? (support === "unsupported" ? [] : undefined);
-  const [drafts, saved] = [useDrafts(), useSavedList()];
-  const waiting = items?.filter((item) => !isDue(item)) ?? [];
+  const drafts = useDrafts();
+  const saved = useSavedList();
+  const waiting = items?.filter((item) => !isDue(item) && !item.repeat) ?? [];
   const lists = [items, drafts, saved.messages];
   return (
     <section className="view later">
@@ -27,7 +32,7 @@ export function LaterView() {
           <QuietButton
             icon="plus"
             label={t("later.newReminder")}
-            onClick={() => open(NewReminder)}
+            onClick={() => open(({ onClose }) => <NewReminder onClose={onClose} />)}
           />
         )}
       </header>
@@ -38,6 +43,7 @@ export function LaterView() {
         )}
         <DueGroup />
         <Group title={t("later.reminders")} items={waiting.filter((item) => !item.isMessage)} />
+        <Group title={t("later.repeating")} items={items?.filter((item) => item.repeat) ?? []} />
         <Group title={t("later.scheduled")} items={waiting.filter((item) => item.isMessage)} />
         <DraftGroup drafts={drafts} />
         <SavedGroup {...saved} />

@@ -50,7 +50,11 @@ export const SendLaterButton = memo(({ isReady, take }: ComposerButtonProps) => 
 export function ScheduledLine({ room, threadRootSeq }: ListPlace) {
   const nowMs = useServerNowMs();
   const here = useLater()?.filter(
-    (item) => item.isMessage && item.roomId === room.id && item.threadRootSeq === threadRootSeq,
+    (item) =>
+      item.isMessage &&
+      !item.repeat &&
+      item.roomId === room.id &&
+      item.threadRootSeq === threadRootSeq,
   );
   const [first] = here ?? [];
   if (here === undefined || first === undefined) return null;

@@ -15,12 +15,20 @@ export const { english, t, unfilled } = catalogue({
 
   "later.remind": "Remind me",
   "later.newReminder": "New reminder",
-  "later.about": "Remind me to…",
   "later.setReminder": "Set reminder",
   "later.reminderSet": "Reminder set: {when}",
   "later.outOfReach": "This message was deleted, or you're no longer in its room.",
   "later.done": "Done",
   "later.snooze": "Snooze",
+
+  "later.repeating": "Repeating reminders",
+  "later.dailyAt": "Every day at {time}",
+  "later.weekdaysAt": "Monday to Friday at {time}",
+  "later.weeklyAt": "Every {days} at {time}",
+  "later.monthlyAt": "Every month on day {day} at {time}",
+  "later.next": "Next: {when}",
+  "later.stop": "Stop",
+  "later.confirmStop": "Stop this reminder?",
 
   "later.send": "Send later",
   "later.schedule": "Schedule",
@@ -41,6 +49,7 @@ export const { english, t, unfilled } = catalogue({
   "later.failed": "Not sent. Copy the text and send it again.",
   "later.failedRestore": "Not sent: it was overdue when the chat was restored.",
   "later.failedLeft": "Not sent: you're no longer in that room.",
+  "later.failedArchived": "Not sent: the room is archived.",
   "later.failedMuted": "Not sent: an admin muted you.",
   "later.failedBlocked": "Not sent: you can't message this person.",
   "later.failedThread": "Not sent: the thread's first message was deleted.",
@@ -63,6 +72,7 @@ export const { english, t, unfilled } = catalogue({
   "later.badTime": "Choose a time in the next 365 days.",
   "later.badText": "Enter what to remind you of.",
   "later.longText": "That's too long. A reminder can have up to {limit} bytes.",
+  "later.roomLimit": "A room can have {limit} repeating reminders. Stop one first.",
   "later.limit": "You can have up to {limit} reminders and scheduled messages. Remove one first.",
 
   "command.remind": "Set a reminder: /remind 20m tea",

@@ -1,6 +1,6 @@
 // Asks for a time: one of a few usual ones, or any date and time.
 import { fixedWhenOf, localStamp, type When } from "@parley/client/browser";
-import { type PropsWithChildren, useState } from "react";
+import { useState } from "react";
 import { serverNowMs, useChat } from "../../../ui/chat-context.ts";
 import { Field, Form } from "../../../ui/form.tsx";
 import { HOUR_MS } from "../../../ui/format.ts";
@@ -27,24 +27,33 @@ export const flawTexts = (): Readonly<Record<Exclude<When["kind"], "at">, string
   far: t("later.badTime"),
 });
 
-interface WhenDialogProps extends Closable, PropsWithChildren {
-  readonly title: string;
+interface WhenPickerProps extends Closable {
   /** The verb on the button. */
   readonly action: string;
   /** What the field starts with, if that is still to come. */
   readonly dueAtMs?: number;
-  /** What a typed time may mean. These take the place of the usual times. */
-  readonly readings?: readonly number[];
+  /** What a typed time may mean. The field is preset only if there is exactly one. */
+  readonly readings?: readonly number[] | undefined;
   /** The dialog closes when this resolves, and otherwise shows why not. */
   readonly onPick: (dueAtMs: number) => Promise<unknown>;
 }
 
-export function WhenDialog(props: WhenDialogProps) {
-  const { title, action, dueAtMs = 0, readings = [], onPick, onClose, children } = props;
+export function WhenDialog({ title, ...picker }: WhenPickerProps & { readonly title: string }) {
+  return (
+    <Modal title={title} className="when" onClose={picker.onClose}>
+      <WhenPicker {...picker} />
+    </Modal>
+  );
+}
+
+export function WhenPicker(props: WhenPickerProps) {
+  const { action, dueAtMs = 0, readings = [], onPick, onClose } = props;
   const chat = useChat();
   const nowMs = serverNowMs(chat);
   const firstMs = readings[0] ?? (dueAtMs > nowMs ? dueAtMs : nowMs + HOUR_MS);
-  const [typed, setTyped] = useState(() => localStamp(firstMs));
+  const [typed, setTyped] = useState(() =>
+    props.readings && readings.length !== 1 ? "" : localStamp(firstMs),
+  );
   const [flaw, setFlaw] = useState("");
   const { run, isBusy, problem } = useAction();
   const pick = (text: string) => {
@@ -56,13 +65,12 @@ export function WhenDialog(props: WhenDialogProps) {
   const custom = fixedWhenOf(typed, nowMs);
   const understood = readings.map((ms) => [new Date(ms).toISOString(), fullMoment(ms)] as const);
   return (
-    <Modal title={title} className="when" onClose={onClose}>
-      {children}
+    <>
       {readings.length > 1 && <p>{t("later.which")}</p>}
-      <div>
+      <div className="usual-times">
         {(readings.length > 0 ? understood : usualAt(nowMs)).map(([text, label], at) => {
           const when = fixedWhenOf(text, nowMs);
-          const focus = at === 0 && !children ? { "data-first-focus": true } : {};
+          const focus = at === 0 ? { "data-first-focus": true } : {};
           return (
             <button key={text} type="button" className="pick" onClick={() => pick(text)} {...focus}>
               <span className="spacer">{label}</span>
@@ -87,6 +95,6 @@ export function WhenDialog(props: WhenDialogProps) {
       </Form>
       <Status text={custom.kind === "at" && custom.isRepeated ? t("later.repeated") : ""} />
       <Alert text={flaw || problem} />
-    </Modal>
+    </>
   );
 }

@@ -1,0 +1,19 @@
+import { expect, test } from "vitest";
+import { hasTimeAndText, readReminderArguments } from "./reminder-arguments.ts";
+
+test.for([
+  ["in 10 minutes to call Tom", { text: "call Tom", hasTimeInText: false }],
+  ["1h|read|the|daily|report", { text: "read the daily report", hasTimeInText: true }],
+  ["1h|read the daily report", { text: "read the daily report", hasTimeInText: false }],
+  ["4pm|every|friday|pay", { text: "every friday pay", hasTimeInText: true }],
+  ["me|to|pay|3|April|at|10am", { text: "pay", hasTimeInText: false }],
+  ["me|to|pay|every|friday|at|4pm", { text: "pay", repeat: { daysOfWeek: [5], minute: 960 } }],
+  ["every other friday|pay", { unread: ["every other friday"] }],
+] as const)("parley remind %s", ([line, expected]) => {
+  const [first = "", ...words] = line.split("|");
+  expect(readReminderArguments(first, words, Date.parse("2027-01-01"))).toMatchObject(expected);
+});
+
+test("one argument is enough only with both a time and a text", () => {
+  expect(["1h tea", "1h 30m", "green tea"].filter(hasTimeAndText)).toEqual(["1h tea"]);
+});

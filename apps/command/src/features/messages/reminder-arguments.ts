@@ -1,0 +1,49 @@
+// Finds the time and the text in the arguments of `parley remind`.
+import {
+  leadingWhen,
+  readReminder,
+  reminderOf,
+  type TypedReminder,
+  type When,
+} from "@parley/client/when";
+
+export interface ReminderArguments extends Omit<TypedReminder, "target"> {
+  /** Words outside quotes name a time, and were taken as text. */
+  readonly hasTimeInText?: boolean;
+}
+
+const isQuoted = (word: string): boolean => /\s/.test(word);
+
+/** Scripts rely on any text being accepted after a complete time, so only the chats ask. */
+export function readReminderArguments(
+  first: string,
+  words: readonly string[],
+  nowMs: number,
+): ReminderArguments {
+  const { when, rest: text } = splitArguments(first, words, nowMs);
+  const strict = readReminder([first, ...words].join(" "), nowMs);
+  if (when.kind === "unknown" && strict.target === "me") return strict;
+  const differs =
+    strict.unread.length > 0 || (strict.needsConfirmation === true && strict.text !== text);
+  return { when, text, unread: [], hasTimeInText: differs && !words.some(isQuoted) };
+}
+
+/** Without quotes, a time goes on in the next arguments. An argument with spaces is text. */
+function splitArguments(
+  first: string,
+  words: readonly string[],
+  nowMs: number,
+): { when: When; rest: string } {
+  const quoted = words.findIndex(isQuoted);
+  for (let count = quoted === -1 ? words.length : quoted; count >= 0; count -= 1) {
+    const { when, rest } = leadingWhen([first, ...words.slice(0, count)].join(" "), nowMs);
+    if (when.kind !== "unknown" && rest === "") return { when, rest: words.slice(count).join(" ") };
+  }
+  return reminderOf([first, ...words].join(" "), nowMs);
+}
+
+/** Whether one argument is a whole reminder, as "in 10 minutes to call Tom" is. */
+export function hasTimeAndText(sentence: string): boolean {
+  const { when, text, unread } = readReminder(sentence, Date.now());
+  return unread.length > 0 || (when.kind !== "unknown" && text !== "");
+}

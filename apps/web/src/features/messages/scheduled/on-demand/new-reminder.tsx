@@ -1,0 +1,126 @@
+// The dialog for a reminder with a text: once or repeating, for oneself or for the open room.
+import {
+  LIMITS,
+  type Repeat,
+  RepeatFrequency,
+  type Room,
+  SINCE_0_5_0,
+} from "@parley/client/browser";
+import type { TypedReminder, When } from "@parley/client/when";
+import { useId, useState } from "react";
+import { useChat, useSupport } from "../../../../ui/chat-context.ts";
+import { Choice } from "../../../../ui/form.tsx";
+import { placeName } from "../../../../ui/format.ts";
+import { type Closable, Modal } from "../../../../ui/modal.tsx";
+import { fullMoment } from "../moments.ts";
+import { repeatName } from "../repeat-name.ts";
+import { remind, showReminderSet } from "../set-reminder.ts";
+import { WhenPicker } from "../when-dialog.tsx";
+import { RepeatForm } from "./repeat-form.tsx";
+import { t } from "./texts.ts";
+
+const NEVER: RepeatFrequency = RepeatFrequency.REPEAT_FREQUENCY_UNSPECIFIED;
+
+const frequencies = (): [RepeatFrequency, string][] => [
+  [NEVER, t("remind.never")],
+  [RepeatFrequency.REPEAT_FREQUENCY_DAILY, t("remind.daily")],
+  [RepeatFrequency.REPEAT_FREQUENCY_WEEKDAYS, t("remind.weekdays")],
+  [RepeatFrequency.REPEAT_FREQUENCY_WEEKLY, t("remind.weekly")],
+  [RepeatFrequency.REPEAT_FREQUENCY_MONTHLY, t("remind.monthly")],
+];
+
+/** The page shows the message of an error whose reason it doesn't know. */
+export const refusal = (text: string): Error =>
+  Object.assign(new Error(text), { reason: "remind" });
+
+const toReadings = (when: When): number[] =>
+  when.kind === "at" ? [when.atMs, when.otherAtMs ?? []].flat() : [];
+
+interface NewReminderProps extends Closable {
+  /** The room that can be reminded. Without `typed`, it is chosen from the start. */
+  readonly room?: Room;
+  readonly typed?: TypedReminder;
+}
+
+export function NewReminder({ room, typed, onClose }: NewReminderProps) {
+  const chat = useChat();
+  const noteId = useId();
+  const [text, setText] = useState(typed?.text ?? "");
+  const [roomId, setRoomId] = useState(typed?.target === "me" ? 0 : (room?.id ?? 0));
+  const [frequency, setFrequency] = useState(typed?.repeat?.frequency ?? NEVER);
+  // A typed repeat never turns into a single reminder: older servers refuse it, and say why.
+  const offersRepeat = useSupport(SINCE_0_5_0) !== "unsupported" || typed?.repeat !== undefined;
+  const readings = typed && toReadings(typed.when);
+  const words = typed?.unread.join(" … ");
+  const about = t(roomId === 0 ? "later.about" : "remind.aboutRoom");
+  const setOnce = async (dueAtMs: number) => {
+    if (roomId === 0) return await remind(chat, dueAtMs, text);
+    if (text.trim() === "") throw refusal(t("later.badText"));
+    await chat.client.call("scheduleMessage", { roomId, dueAtMs, body: `⏰ ${text}` });
+    showReminderSet(fullMoment(dueAtMs));
+  };
+  const setRepeating = async (repeat: Repeat) => {
+    await chat.client.call("addRepeatingReminder", { repeat, text, roomId });
+    showReminderSet(repeatName(repeat));
+    onClose();
+  };
+  return (
+    <Modal title={t("later.newReminder")} className="when" onClose={onClose}>
+      {words && <p id={noteId}>{t("remind.unread", { words })}</p>}
+      <input
+        aria-label={about}
+        aria-describedby={words ? noteId : undefined}
+        placeholder={about}
+        dir="auto"
+        maxLength={LIMITS.reminderBytesMax}
+        value={text}
+        onChange={({ target }) => setText(target.value)}
+        data-first-focus
+      />
+      {room && <TargetChoice room={room} value={roomId} onChange={setRoomId} />}
+      {offersRepeat && (
+        <Choice
+          label={t("remind.repeat")}
+          value={frequency}
+          options={frequencies()}
+          onChange={setFrequency}
+        />
+      )}
+      {frequency === NEVER ? (
+        <WhenPicker
+          action={t("later.setReminder")}
+          readings={readings}
+          onPick={setOnce}
+          onClose={onClose}
+        />
+      ) : (
+        <RepeatForm
+          frequency={frequency}
+          typed={typed?.repeat}
+          readings={readings ?? []}
+          onSubmit={setRepeating}
+        />
+      )}
+    </Modal>
+  );
+}
+
+interface TargetChoiceProps {
+  readonly room: Room;
+  /** The room's id, or 0 for oneself. */
+  readonly value: number;
+  readonly onChange: (roomId: number) => void;
+}
+
+function TargetChoice({ room, value, onChange }: TargetChoiceProps) {
+  const options: [number, string][] = [
+    [0, t("remind.me")],
+    [room.id, placeName(room, useChat().accountId)],
+  ];
+  return (
+    <>
+      <Choice label={t("remind.for")} value={value} options={options} onChange={onChange} />
+      {value !== 0 && <small>{t("remind.posted")}</small>}
+    </>
+  );
+}
