@@ -43,6 +43,7 @@ export function guessesIn({ rows, accounts }: Company): Guesses {
     inviteId: select("id FROM invites"),
     roomId: roomIds,
     roomIds: [roomIds],
+    seq: select("DISTINCT seq FROM messages WHERE poll IS NOT NULL"),
     sessionId: select("id FROM sessions"),
     threadRootSeq: select("DISTINCT thread_root_seq FROM messages WHERE thread_root_seq > 0"),
     username: accounts.map(({ username }) => username),
@@ -66,6 +67,8 @@ function requestsFor(company: Company, name: OperationName, guesses: Guesses): F
   };
   let requests: Fields[] =
     flags.length === 0 ? [base] : [base, { ...base, ...Object.fromEntries(flags) }];
+  if (name === "search")
+    requests.push({ ...requests.at(-1), query: "marker", wordForms: "de,en", byRelevance: true });
   for (const [field, value] of blank) {
     const isId = value === 0 && /(^i|I)d$/.test(field);
     const values = guesses[field] ?? (isId ? allRevisions(company) : []);

@@ -4,6 +4,7 @@
 
 import { OPERATIONS, type OperationName, ParleyError, type Reason } from "@parley/protocol";
 import { beforeAll, expect, test } from "vitest";
+import { DAILY } from "../../packages/chat/test/samples/fields.ts";
 import { CALLS, SITUATIONS } from "../../packages/chat/test/samples/index.ts";
 import {
   FILE,
@@ -48,13 +49,16 @@ const valuesFor = (place: Place, me: string): Record<string, readonly unknown[]>
   password: [`${me}-password`, "a wrong password"],
   pinned: [true],
   query: ["hello", "from:@nobody", "in:#nowhere"],
+  question: ["Tea?"],
   removedFileIds: [[], [UNKNOWN]],
+  repeat: [DAILY],
   role: [1],
   saved: [true],
   secret: [SECRET],
   seq: [2, UNKNOWN],
   seqs: [[2], [UNKNOWN]],
   sessionId: [UNKNOWN],
+  text: ["hello"],
   threadRootSeq: [2, UNKNOWN],
   tokenId: [place.botId + 1, UNKNOWN],
   username: ["paul", "nobody", "nina", "owner", "blocker"],
@@ -94,6 +98,7 @@ function requestsOf(name: OperationName, place: Place, me: string): object[] {
     ([field]) => field in blank && !(name === "saveUserGroup" && field === "add"),
   );
   const ordinary = Object.fromEntries(values.map(([field, [first]]) => [field, first]));
+  if (name === "createPoll") ordinary.options = ["yes", "no"];
   const odd = values.flatMap(([field, [, ...others]]) =>
     others.map((value) => ({ ...ordinary, [field]: value })),
   );

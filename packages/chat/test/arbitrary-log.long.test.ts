@@ -9,6 +9,7 @@ const UNREAD = `SELECT 1 FROM follows f JOIN messages m ON m.room_id = f.room_id
 /** What tables, and no outcome, say has happened. */
 const IN_TABLES: Readonly<Record<string, string>> = {
   reactions: "SELECT 1 FROM reactions",
+  votes: "SELECT 1 FROM votes",
   pins: "SELECT 1 FROM messages WHERE pinned_revision > 0",
   "invites used": "SELECT 1 FROM invites WHERE use_count > 0",
   "passwords set by link": "SELECT 1 FROM accounts WHERE password_hash = 'phc3'",
@@ -23,6 +24,7 @@ const IN_TABLES: Readonly<Record<string, string>> = {
   "saved messages": "SELECT 1 FROM saved",
   "scheduled messages sent": "SELECT 1 FROM messages WHERE client_message_id LIKE '#later-%'",
   "reminders due": "SELECT 1 FROM later WHERE due_revision > 0",
+  "occurrences of repeating reminders": "SELECT 1 FROM later WHERE repeating_id > 0",
   groups: "SELECT 1 FROM rooms WHERE group_key <> ''",
   "former names": "SELECT 1 FROM rooms WHERE former_names <> ''",
   "push subscriptions": "SELECT 1 FROM push_subscriptions",

@@ -51,6 +51,8 @@ export interface Operation {
 export interface Sought {
   /** Lower case, as in the messages. The query may omit diacritics. */
   readonly words: readonly string[];
+  /** The languages in which the query has other forms of them. */
+  readonly wordForms?: string | undefined;
   /** 0 = any author. */
   readonly authorId: number;
   /** The most hits requested. */
@@ -69,6 +71,8 @@ export type OperationKind =
        * Whether the sender promises order: its sends of the room stand as they were invoked (P3).
        */
       readonly ordered: boolean;
+      /** A poll is a call with a deadline, and never enters the outbox. */
+      readonly isPoll?: boolean;
     }
   | { readonly kind: "history"; readonly roomId: number; readonly linearizable: boolean }
   | { readonly kind: "unread"; readonly linearizable: boolean }

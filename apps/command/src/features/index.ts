@@ -36,6 +36,7 @@ export const FEATURES: Readonly<Record<string, Catalog<Feature>>> = {
     ["message: forward", () => import("./messages/forwarding.ts")],
     ["message: edit delete", () => import("./messages/editing.ts")],
     ["message: react", () => import("./messages/reactions.ts")],
+    ["poll: create vote show close", () => import("./messages/polls.ts")],
     ["emoji: list add remove", () => import("./messages/emoji.ts")],
     ["message: click", () => import("./apps/buttons.ts")],
   ],
@@ -54,6 +55,7 @@ export const FEATURES: Readonly<Record<string, Catalog<Feature>>> = {
   "Manage a room": [
     ["member: list invite kick mute unmute set-role", () => import("./rooms/members.ts")],
     ["invites: create list revoke", () => import("./rooms/invites.ts")],
+    ["room: reminders stop-reminder", () => import("./messages/room-reminders.ts")],
     ["room: update delete", () => import("./rooms/room-settings.ts")],
     ["room: rules archive unarchive; member: add remove", () => import("./rooms/room-rules.ts")],
   ],

@@ -10,6 +10,7 @@ import {
   type SentText,
   SINCE_0_3_0,
   type SubscriptionItem,
+  supportFor,
   TEXT_COMMANDS,
   Typists,
 } from "@parley/client";
@@ -20,7 +21,7 @@ import { explainOldServer } from "../connect/connection.ts";
 import { withEmoji } from "../text/emoji.ts";
 import { printable } from "../text/format.ts";
 import { Bell } from "./bell.ts";
-import { runBotCommand, showEphemeral } from "./bots.ts";
+import { hidesBotCommand, runBotCommand, showEphemeral } from "./bots.ts";
 import { Cursors } from "./cursors.ts";
 import { DueItems } from "./due.ts";
 import { greet } from "./greeting.ts";
@@ -235,7 +236,8 @@ export class Chat {
       await this.#parts.bell.account.load();
       await this.#incoming.loadBlocked().catch(() => {});
       if (!this.#options.isPlain) await this.people.loadAll(this.client);
-      const canList = !this.#options.isPlain && this.client.stateVersion >= SINCE_0_3_0;
+      const canList =
+        !this.#options.isPlain && supportFor(this.client, SINCE_0_3_0) === "supported";
       await greet(this.#parts, canList ? () => this.enter("/activity unread") : undefined);
       await this.#due.show();
     } catch (cause) {
@@ -275,8 +277,10 @@ export class Chat {
     this.#isHandling = true;
     try {
       if (input.kind === "text") this.#send(input.text);
-      else if (input.kind === "command") await this.#runCommand(input, input.rest, line);
-      else if (input.kind === "unknown" && !(await runBotCommand(this.#parts, line))) {
+      else if (input.kind === "command") {
+        if (hidesBotCommand(input.name) || !(await runBotCommand(this.#parts, line)))
+          await this.#runCommand(input, input.rest, line);
+      } else if (input.kind === "unknown" && !(await runBotCommand(this.#parts, line))) {
         const text = TEXT_COMMANDS.get(input.word.toLowerCase())?.(input.rest);
         const unknown = `There is no /${printable(input.word)}. Type /help for commands.`;
         if (text) this.#send(text);

@@ -1,8 +1,15 @@
 // What a feature can add to the page. Each list below is one place where the core shows or asks
 // whatever the features have put there. DESIGN.md walks through an example.
 
-import type { Attachment, COMMAND_SYNTAX, Message, OutboxFile, Room } from "@parley/client/browser";
-import type { FC } from "react";
+import type {
+  Attachment,
+  COMMAND_SYNTAX,
+  Message,
+  OutboxFile,
+  Poll,
+  Room,
+} from "@parley/client/browser";
+import type { FC, ReactNode } from "react";
 import type { Chat } from "../chat/chat.ts";
 import type { ProblemTexts } from "../text/problem-text.ts";
 import type { Run } from "../ui/hooks.ts";
@@ -64,6 +71,8 @@ export interface Entries {
   underMessages: Part<ListPlace>;
   /** Where a room's list begins. `beforeSeq` is its first message, or the one still to come. */
   beforeMessages: Part<{ room: Room; beforeSeq: number }>;
+  /** Under a date in a list. `beforeSeq` is the first message of that day. */
+  afterDay: Part<{ beforeSeq: number }>;
   /** They apply while the focus is in the list. */
   listShortcuts: Shortcut;
   /** The menu of a date in a room's list. Each draws a `MenuEntry`. `atMs` lies in that day. */
@@ -71,6 +80,8 @@ export interface Entries {
 
   // One message.
   attachments: Part<{ files: readonly (Attachment | OutboxFile)[] }>;
+  /** In place of the text of a message that has one. */
+  poll: Part<PollProps>;
   /** Each draws a `MessageMark` after the text, or nothing. */
   messageMarks: Part<{ message: Message }>;
   messageFooters: Part<{ message: Message }>;
@@ -164,6 +175,13 @@ export interface MessageTool extends Ranked {
   readonly run: (message: Message) => void;
 }
 
+export interface PollProps {
+  readonly message: Message;
+  readonly poll: Poll;
+  /** The message's text, for as long as the part loads. */
+  readonly fallback: ReactNode;
+}
+
 export interface MessageMenuProps {
   readonly message: Message;
   readonly room: Room;
@@ -171,7 +189,7 @@ export interface MessageMenuProps {
   readonly run: Run;
 }
 
-export interface ComposerButtonProps {
+export interface ComposerButtonProps extends ListPlace {
   /** The draft could be sent as a message now. */
   readonly isReady: boolean;
   /** Hands the draft to `keep` instead of sending it, and clears it once that resolves. */
@@ -192,6 +210,8 @@ export interface Command extends Ranked {
   readonly name: string;
   readonly syntax: keyof typeof COMMAND_SYNTAX;
   readonly about: () => string;
+  /** A bot's command of this name goes first, so that no upgrade takes one from an app. */
+  readonly yieldsToBots?: boolean;
   /** A string that it returns is shown to the user. */
   readonly run: (context: CommandContext, ...args: string[]) => unknown;
 }

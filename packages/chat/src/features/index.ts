@@ -57,7 +57,9 @@ import { MENTION_HELP_FEATURE } from "./messages/mention-help.ts";
 import { MENTIONS_FEATURE } from "./messages/mentions.ts";
 import { MESSAGES_FEATURE } from "./messages/messages.ts";
 import { NOTICES_FEATURE } from "./messages/notices.ts";
+import { POLLS_FEATURE } from "./messages/polls.ts";
 import { REACTIONS_FEATURE } from "./messages/reactions.ts";
+import { REPEATING_REMINDERS_FEATURE } from "./messages/repeating-reminders.ts";
 import { SAVED_FEATURE } from "./messages/saved.ts";
 import { LATER_FEATURE } from "./messages/scheduled.ts";
 import { SEARCH_FEATURE } from "./messages/search.ts";
@@ -66,6 +68,8 @@ import { THREADS_FEATURE } from "./messages/threads.ts";
 import { UNREAD_FEATURE } from "./messages/unread.ts";
 import { ACTIVITY_FEATURE } from "./notifications/activity.ts";
 import { DIGESTS_FEATURE } from "./notifications/digests.ts";
+import { INBOX_FEATURE } from "./notifications/inbox.ts";
+import { INBOX_MARKS_FEATURE } from "./notifications/inbox-marks.ts";
 import { MAIL_QUEUE_FEATURE } from "./notifications/mail-queue.ts";
 import { NOTIFICATIONS_FEATURE } from "./notifications/notifications.ts";
 import { PUSH_FEATURE } from "./notifications/push.ts";
@@ -123,6 +127,8 @@ const LISTED: readonly Feature[] = [
   NOTICES_FEATURE,
   SEEN_FEATURE,
   ACTIVITY_FEATURE,
+  INBOX_FEATURE,
+  INBOX_MARKS_FEATURE,
   PEOPLE_FEATURE,
   EDITING_FEATURE,
   BOTS_FEATURE,
@@ -166,6 +172,8 @@ const LISTED: readonly Feature[] = [
   VIEWS_FEATURE,
   APP_USES_FEATURE,
   INSTALLS_FEATURE,
+  REPEATING_REMINDERS_FEATURE,
+  POLLS_FEATURE,
 ];
 
 export const SWEEPER: Sweeper = sweeperOf(LISTED);

@@ -119,6 +119,8 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("bob", "unread", {});
   await say("bob", "markSeen", { roomId, seqs: [2], seen: true });
   await say("bob", "listSeen", {});
+  await say("bob", "markInbox", { roomId, seqs: [2], unread: true });
+  await say("bob", "listInbox", {});
   await say("bob", "markRead", { roomId, seq: 2 });
   await say("bob", "unread", { consistency: Consistency.CONSISTENCY_LINEARIZABLE });
   await say("ann", "edit", { roomId, seq: 1, body: "uno", expectedVersion: 0 });
@@ -200,6 +202,16 @@ async function script(ask: Ask): Promise<Map<OperationName, unknown[]>> {
   await say("bob", "listLater", {});
   await say("bob", "sendScheduled", { id: scheduled.id });
   await say("bob", "removeLater", { id: reminder.id });
+  const repeat = {
+    frequency: 4 as const,
+    minute: 0,
+    timeZone: "UTC",
+    daysOfWeek: [],
+    dayOfMonth: 15,
+  };
+  const monthly = await say("bob", "addRepeatingReminder", { roomId, text: "again", repeat });
+  await say("bob", "listRoomReminders", { roomId });
+  await say("bob", "stopRoomReminder", { id: monthly.id });
   await say("bob", "listRoomEvents", { roomId });
   const botId = (await say("ann", "createBot", { name: "bot" })).account?.id ?? 0;
   const made = await say("ann", "createBotToken", { botId, kind: 1, secret: inviteSecret });

@@ -45,6 +45,8 @@ function costOf({ op }: Command, accessCache: AccessCache): number {
       return 2_000 + 2 * costOfText(op.value);
     case "delete":
       return 1_000 * op.value.seqs.length;
+    case "importMessage":
+      return 40 + 20 * (op.value.message?.poll?.voters?.votes.length ?? 0);
     // These may go through all members.
     case "updateRoom":
     case "deleteRoom":
@@ -71,7 +73,8 @@ type Written = Pick<SendCommand, "body" | "exact" | "mentionIds" | "mentionsRoom
 
 function writtenIn({ op }: Command): Written | undefined {
   if (op?.$case === "send" || op?.$case === "editScheduled") return op.value;
-  return op?.$case === "scheduleMessage" ? op.value.send : undefined;
+  const isForLater = op?.$case === "scheduleMessage" || op?.$case === "addRepeatingReminder";
+  return isForLater ? op.value.send : undefined;
 }
 
 /** The message, sent now or later, whose mentions are yet to be found. */

@@ -2,15 +2,18 @@ import { messageOf, SendCommand } from "@parley/protocol";
 import fc from "fast-check";
 import { type Situations, withLimitsReached } from "../support/refusals.ts";
 import { png } from "../support/team.ts";
+import { uuid } from "../world.ts";
 import {
   accountId,
   botId,
   clientId,
+  DAILY,
   dueAtMs,
   inviteSecret,
   laterId,
   maybeInvite,
   RARE,
+  repeatingId,
   requestId,
   roomId,
   seq,
@@ -31,6 +34,8 @@ import {
   ROOM_WRITERS,
 } from "./permissions.ts";
 import type { Samples } from "./sample.ts";
+
+const POLL = { question: "Tea?", options: ["yes", "no"] };
 
 export const samples = {
   saveDraft: {
@@ -161,6 +166,37 @@ export const samples = {
     weight: 4,
     sharedWith: "room",
   },
+  createPoll: {
+    calls: [{ inRoom: ROOM_WRITERS, request: ({ roomId }) => ({ roomId, ...POLL }) }],
+    scope: "write",
+    sharedWith: "room",
+  },
+  vote: {
+    calls: [{ inRoom: ROOM_WRITERS, request: ({ roomId }) => ({ roomId, seq: 4, options: [1] }) }],
+    command: {
+      roomId,
+      seq,
+      options: fc.array(fc.nat(3), { maxLength: 2 }),
+      baseRevision: fc.nat(60),
+      requestId,
+    },
+  },
+  closePoll: {
+    calls: [
+      {
+        when: "close a poll by the room owner",
+        inRoom: { ...ROOM_ADMINS, blocked: "PERMISSION_DENIED" },
+        request: ({ roomId }) => ({ roomId, seq: 4 }),
+      },
+    ],
+    scope: "write",
+    command: { roomId, seq, requestId },
+    weight: RARE,
+  },
+  getPoll: {
+    calls: [{ inRoom: ROOM_READERS, request: ({ roomId }) => ({ roomId, seq: 4, votersOf: 1 }) }],
+    scope: "read",
+  },
   saveMessage: {
     calls: [{ inRoom: ROOM_MEMBERS, request: ({ roomId }) => ({ roomId, seq: 2, saved: true }) }],
     command: { roomId, seq, saved: fc.boolean(), requestId },
@@ -233,6 +269,51 @@ export const samples = {
   },
   listLater: { calls: [{ byRole: EVERYBODY }] },
   fireLater: { command: { id: laterId }, weight: 3 },
+  addRepeatingReminder: {
+    calls: [
+      {
+        when: "remind themselves",
+        byRole: EVERYBODY,
+        request: () => ({ repeat: DAILY, text: "hi" }),
+      },
+      {
+        when: "remind a room",
+        inRoom: ROOM_WRITERS,
+        request: ({ roomId }) => ({ repeat: DAILY, text: "hi", roomId }),
+      },
+    ],
+    command: {
+      repeat: fc.constantFrom(DAILY, DAILY, DAILY, { ...DAILY, dayOfMonth: 32 }, undefined),
+      dueAtMs,
+      text: text("Call"),
+      send: fc.option(
+        fc
+          .record({ roomId, body: text("again"), clientMessageId: clientId })
+          .map((fields) => messageOf(SendCommand, fields)),
+        { nil: undefined },
+      ),
+    },
+    sharedWith: "room",
+  },
+  listRoomReminders: { calls: [{ inRoom: ROOM_READERS, request: ({ roomId }) => ({ roomId }) }] },
+  stopRoomReminder: {
+    calls: [
+      {
+        when: "stop what is not a room's repeating reminder",
+        byRole: everybodyGets("LATER_NOT_FOUND"),
+        request: ({ laterId: id }) => ({ id }),
+      },
+    ],
+    command: { id: repeatingId, requestId },
+  },
+  fireRepeatingReminder: {
+    command: {
+      id: repeatingId,
+      occurrenceMs: dueAtMs,
+      nextOccurrenceMs: dueAtMs.map((ms) => ms + 500),
+    },
+    weight: 3,
+  },
   search: {
     calls: [
       { byRole: EVERYBODY, request: () => ({ query: "whisper" }) },
@@ -281,6 +362,27 @@ export const samples = {
 } satisfies Partial<Samples>;
 
 export const situations: Situations = {
+  async "a poll is anonymous, gets a late vote, and ends"({ smallWorld }) {
+    const { world, roomId, asRoot, root } = await smallWorld();
+    const at = { roomId, seq: 2 };
+    const earlier = uuid(Math.floor(world.clock.wallMs()) - 1, 0);
+    await asRoot("createPoll", { roomId, ...POLL, anonymous: true });
+    await root("getPoll", { ...at, votersOf: 1 });
+    await asRoot("vote", at);
+    await root("vote", { ...at, requestId: earlier });
+    await asRoot("closePoll", at);
+    await root("vote", at);
+    await asRoot("setRoomRules", { roomId, archived: true });
+    await root("closePoll", at);
+  },
+  async "nobody could read a poll"({ smallWorld }) {
+    const { asRoot, root } = await smallWorld();
+    const roomId = (await asRoot("openDirect", { username: "ann" })).room?.id ?? 0;
+    await asRoot("setAccountActive", { username: "ann", active: false });
+    await root("createPoll", { roomId, ...POLL });
+    await asRoot("removeAccount", { username: "ann" });
+    await root("createPoll", { roomId, ...POLL });
+  },
   async "a scheduled message's thread is deleted"({ smallWorld }) {
     const { world, roomId, asRoot, root } = await smallWorld();
     const dueAtMs = Math.floor(world.clock.wallMs()) + 60_000;

@@ -39,6 +39,7 @@ export {
   DraftSync,
 } from "./messages/drafts.ts";
 export { emojiNameOf } from "./messages/emoji.ts";
+export { OwnVotes } from "./messages/polls.ts";
 export { type QuoteSource, Quotes } from "./messages/quotes.ts";
 export { type Reader, RoomReaders } from "./messages/read-receipts.ts";
 export { SavedMessages } from "./messages/saved.ts";
@@ -57,6 +58,14 @@ export {
   kindsWithKeywords,
   skippedBefore,
 } from "./notifications/activity.ts";
+export {
+  Inbox,
+  type InboxOptions,
+  type InboxState,
+  type InboxStatus,
+} from "./notifications/inbox.ts";
+export { type InboxFilterName, isSingleMessage } from "./notifications/inbox-pages.ts";
+export type { InboxRow } from "./notifications/inbox-rows.ts";
 export {
   isToldOf,
   type Listening,

@@ -1,29 +1,76 @@
 // Reminders and scheduled messages. `send --at` is in sending.ts.
-import { leadingWhen, reminderOf, type When, whenOf } from "@parley/client/when";
+
+import { ownTimeZone } from "@parley/client";
+import {
+  readReminder,
+  readScheduledMessage,
+  type TypedReminder,
+  whenOf,
+} from "@parley/client/when";
 import { UsageError } from "@parley/platform/usage-error";
-import { serverTime } from "../../connect/connection.ts";
+import { minuteOfDay, type Repeat } from "@parley/protocol";
+import { type Connected, serverTime } from "../../connect/connection.ts";
 import { signedIn } from "../../connect/kinds.ts";
 import { findRoom, ownRoom, readableRooms } from "../../connect/lookups.ts";
 import { fromOne, messageNumber } from "../../framework/arguments.ts";
 import { argument, type Commands, option, rest, under } from "../../framework/entry.ts";
 import { slash, splitFirst } from "../../terminal/slash.ts";
-import { staleRemark } from "../../text/format.ts";
-import { certainDueOf, dueOf, laterLine, WHEN_HELP, withDue } from "../../text/later.ts";
+import { shortTime, staleRemark } from "../../text/format.ts";
+import {
+  certainDueOf,
+  checkUnderstood,
+  dueOf,
+  laterLine,
+  WHEN_HELP,
+  withDue,
+} from "../../text/later.ts";
+import { printLines } from "../../text/lines.ts";
+import { describeRepeat, EVERY_HELP, parseEvery, type RepeatDays } from "../../text/repeat.ts";
 import { titlesOf } from "../../text/rooms.ts";
+import { hasTimeAndText, readReminderArguments } from "./reminder-arguments.ts";
 
 const WHEN = argument("<when>", WHEN_HELP);
 const ID = argument("<id>", "its number in `parley scheduled list`", fromOne);
+const TIME_IN_TEXT =
+  "warning: The text also names a day, a time or a repeat, which did not count. If that is right, put the text in quotes.";
 
-/** Without quotes, a time goes on in the next arguments. An argument with spaces is text. */
-function reminderIn(first: string, words: readonly string[], nowMs: number): [When, string] {
-  const quoted = words.findIndex((word) => /\s/.test(word));
-  for (let count = quoted === -1 ? words.length : quoted; count >= 0; count -= 1) {
-    const time = [first, ...words.slice(0, count)].join(" ");
-    const { when, rest: left } = leadingWhen(time, nowMs);
-    if (when.kind !== "unknown" && left === "") return [when, words.slice(count).join(" ")];
-  }
-  const { when, rest: text } = reminderOf([first, ...words].join(" "), nowMs);
-  return [when, text];
+interface RepeatingReminder {
+  readonly repeat: Repeat;
+  readonly text: string;
+}
+
+function repeatingFromFlag(
+  days: RepeatDays,
+  time: string,
+  words: readonly string[],
+): RepeatingReminder {
+  const minute = minuteOfDay(time);
+  if (minute === undefined || /^[ap]\.?m\.?$/i.test(words[0] ?? ""))
+    throw new UsageError("With --every, name a time of the 24-hour clock, such as 9:30 or 16:00.");
+  return { repeat: { ...days, minute, timeZone: ownTimeZone() }, text: words.join(" ") };
+}
+
+function repeatingFromWords({
+  when,
+  repeat,
+  text,
+}: Omit<TypedReminder, "target">): RepeatingReminder | undefined {
+  // Of "every day at 3", a guess would be wrong every day.
+  if (repeat) certainDueOf(when);
+  return repeat && { repeat, text };
+}
+
+async function addRepeating(
+  { call, print }: Connected,
+  { repeat, text }: RepeatingReminder,
+  room: string | undefined,
+  timeZone: string = repeat.timeZone,
+): Promise<void> {
+  const roomId = room === undefined ? 0 : (await ownRoom({ call }, room)).id;
+  const inZone = { ...repeat, timeZone };
+  const reply = await call("addRepeatingReminder", { repeat: inZone, text, roomId });
+  const first = shortTime(reply.dueAtMs, 0);
+  print(reply, `Reminder ${reply.id} comes ${describeRepeat(inZone)}, first on ${first}.`);
 }
 
 export const commands: Commands = {
@@ -34,21 +81,35 @@ export const commands: Commands = {
       words: rest("[text...]", "what to remind you of"),
       room: option("--room <room>", "the room of the message"),
       seq: option("--message <n>", "remind you of this message", messageNumber),
+      every: option("--every <days>", `repeat it: ${EVERY_HELP}`, parseEvery),
+      zone: option("--time-zone <name>", "of a repeating reminder (default: this machine's)"),
+      to: option("--to <room>", "send a repeating reminder to this room"),
     },
-    check({ words, room, seq }) {
+    check({ when, words, room, seq }) {
       if ((room === undefined) !== (seq === undefined))
         throw new UsageError("--room and --message go together.");
-      if (words.length === 0 && seq === undefined)
+      if (words.length === 0 && seq === undefined && !hasTimeAndText(when))
         throw new UsageError("Add a text, or name a message with --room and --message.");
     },
-    async run({ when, words, room, seq = 0 }, { client, call, print }) {
-      const [time, text] = reminderIn(when, words, serverTime(client));
+    async run({ when, words, room, seq = 0, every, zone, to }, connected) {
+      const { client, call, print } = connected;
+      const typed = readReminderArguments(when, words, serverTime(client));
+      const { when: time, text } = typed;
+      if (!every) checkUnderstood(typed);
+      const repeating = every ? repeatingFromFlag(every, when, words) : repeatingFromWords(typed);
+      if (repeating && seq > 0) throw new UsageError("A reminder of a message can't repeat.");
+      if (repeating) return addRepeating(connected, repeating, to, zone);
+      if ((to ?? zone) !== undefined)
+        throw new UsageError(
+          "--to and --time-zone need --every. To tell a room once, use `parley send --at`.",
+        );
       const due = dueOf(time);
       const found =
         room && (findRoom(await readableRooms({ call }), room) ?? (await ownRoom({ call }, room)));
       const roomId = found ? found.id : 0;
       const reply = await call("addReminder", { dueAtMs: due.dueAtMs, text, roomId, seq });
       print(withDue(reply, due), `Reminder ${reply.id} is set for ${due.said}.`);
+      if (typed.hasTimeInText) printLines([TIME_IN_TEXT], process.stderr);
     },
   }),
 
@@ -101,16 +162,25 @@ export const commands: Commands = {
 
 export const slashCommands = [
   slash(
-    "/remind WHEN TEXT|#N",
-    "set a reminder: /remind 20m tea, /remind tomorrow #12",
+    "/remind [@room] WHEN TEXT|#N",
+    "set a reminder: /remind 20m tea, /remind tomorrow #12, /remind every friday report",
     async ({ client, open, out }, args) => {
-      const { when, rest: text } = reminderOf(args.all || args.fail(), serverTime(client));
-      const { dueAtMs, said } = certainDueOf(when);
-      const about = /^#\d+$/.test(text)
-        ? { roomId: open.require().id, seq: args.number(text) }
-        : { text: text || args.fail() };
-      await client.call("addReminder", { dueAtMs, ...about });
-      out.note(`reminder set for ${said}; see /later`);
+      const typed = readReminder(args.all || args.fail(), serverTime(client));
+      const { target, repeat } = typed;
+      if (target === "other") args.fail("You can remind only yourself or the open room. ");
+      checkUnderstood(typed);
+      const { dueAtMs, said } = certainDueOf(typed.when);
+      const text = typed.text || args.fail();
+      const roomId = target === "room" ? open.require().id : 0;
+      if (/^#\d+$/.test(text)) {
+        if (repeat || roomId !== 0)
+          args.fail("A reminder of a message comes once, and only to you. ");
+        await open.call("addReminder", { dueAtMs, seq: args.number(text) });
+      } else if (repeat) await client.call("addRepeatingReminder", { repeat, text, roomId });
+      else if (roomId !== 0) await open.call("scheduleMessage", { dueAtMs, body: `⏰ ${text}` });
+      else await client.call("addReminder", { dueAtMs, text });
+      const what = roomId === 0 ? "reminder" : "reminder to this room";
+      out.note(`${what} set for ${repeat ? describeRepeat(repeat) : said}; see /later`);
     },
   ),
 
@@ -118,9 +188,10 @@ export const slashCommands = [
     "/schedule WHEN TEXT",
     "send a message later: /schedule monday 9:00 Good morning",
     async ({ client, open, out }, args) => {
-      const { when, rest: body } = leadingWhen(args.all || args.fail(), serverTime(client));
-      const { dueAtMs, said } = certainDueOf(when);
-      await open.call("scheduleMessage", { dueAtMs, body: body || args.fail() });
+      const typed = readScheduledMessage(args.all || args.fail(), serverTime(client));
+      checkUnderstood(typed);
+      const { dueAtMs, said } = certainDueOf(typed.when);
+      await open.call("scheduleMessage", { dueAtMs, body: typed.text || args.fail() });
       out.note(`scheduled for ${said}; see /later`);
     },
   ),

@@ -1,13 +1,18 @@
-import { type Invite, invitePath, newSecret, RoomVisibility } from "@parley/client/browser";
+import {
+  type Invite,
+  invitePath,
+  newSecret,
+  RoomVisibility,
+  SINCE_0_4_0,
+} from "@parley/client/browser";
 import { useState } from "react";
-import { useIsSurelyUpgraded } from "../../releases/0.3.0.ts";
-import { useChat } from "../../ui/chat-context.ts";
+import { useChat, useSupport } from "../../ui/chat-context.ts";
 import { confirm } from "../../ui/confirm.tsx";
 import { CopyButton } from "../../ui/copy-button.tsx";
 import { Choice, LinkField } from "../../ui/form.tsx";
 import { DAY_MS, momentName, personName } from "../../ui/format.ts";
 import { useLoaded } from "../../ui/hooks.ts";
-import { Alert, PrimaryButton, QuietButton } from "../../ui/parts.tsx";
+import { Alert, PrimaryButton, QuietButton, Status } from "../../ui/parts.tsx";
 import { useRefresh } from "../../ui/refresh.ts";
 import type { RoomPartProps } from "./room-panel.tsx";
 import { t } from "./texts.ts";
@@ -34,7 +39,8 @@ export function InviteLinks({ room: { id: roomId, visibility }, run }: RoomPartP
   const [ttlMs, setTtlMs] = useState(7 * DAY_MS);
   const [link, setLink] = useState("");
   const [chosen, setChosen] = useState<"member" | "guest">();
-  const hasRoles = useIsSurelyUpgraded();
+  const support = useSupport(SINCE_0_4_0);
+  const hasRoles = support === "supported";
   const proposed = visibility === RoomVisibility.ROOM_VISIBILITY_PUBLIC ? "member" : "guest";
   const role = hasRoles ? (chosen ?? proposed) : "member";
   const load = () => client.call("listInvites", { roomId });
@@ -54,6 +60,7 @@ export function InviteLinks({ room: { id: roomId, visibility }, run }: RoomPartP
   const revoke = async (inviteId: number) =>
     (await confirm(revoking())) &&
     run(() => client.call("revokeInvite", { inviteId }).then(reload), t("links.revoked"));
+  if (support === "unknown") return <Status className="empty" text={t("app.loading")} />;
   return (
     <>
       <p className="soft">{t("links.what")}</p>

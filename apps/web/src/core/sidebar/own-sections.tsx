@@ -1,10 +1,10 @@
 // Making and changing the user's own sections of the sidebar.
-import { LIMITS, type Room, type SidebarSection } from "@parley/client/browser";
+import { LIMITS, type Room, SINCE_0_4_0, type SidebarSection } from "@parley/client/browser";
+import { nameIncludes } from "@parley/protocol/text";
 import type { Chat } from "../../chat/chat.ts";
-import { useIsSurelyUpgraded } from "../../releases/0.3.0.ts";
-import { useChat, useRooms } from "../../ui/chat-context.ts";
+import { useChat, useRooms, useSupport } from "../../ui/chat-context.ts";
 import { Field, Form, type Submit } from "../../ui/form.tsx";
-import { folded, placeName, plainName } from "../../ui/format.ts";
+import { placeName, plainName } from "../../ui/format.ts";
 import { useAction } from "../../ui/hooks.ts";
 import { Menu } from "../../ui/menu.tsx";
 import { MenuEntry } from "../../ui/menu-entry.tsx";
@@ -35,7 +35,7 @@ async function unstar({ client, sync }: Chat, roomIds: readonly number[]): Promi
 
 export function NewSectionEntry() {
   const edit = useEdit();
-  if (!useIsSurelyUpgraded()) return null;
+  if (useSupport(SINCE_0_4_0) !== "supported") return null;
   return <MenuEntry icon="plus" label={t("section.new")} onSelect={() => edit(NEW)} />;
 }
 
@@ -43,7 +43,7 @@ export function MoveEntries({ room }: { readonly room: Room }) {
   const chat = useChat();
   const edit = useEdit();
   const sections = useOwnSections();
-  if (!useIsSurelyUpgraded()) return null;
+  if (useSupport(SINCE_0_4_0) !== "supported") return null;
   const roomIds = [room.id];
   const entries = sections.map(({ id: sectionId, name, roomIds: held }, at) => {
     const isIn = held.includes(room.id) && !room.starred;
@@ -130,7 +130,7 @@ function SectionDialog({ section, onClose }: Closable & { readonly section: Side
           name="rooms"
           hint={t("section.hint")}
           initial={options.filter(({ value }) => section.roomIds.includes(Number(value)))}
-          find={async (text) => options.filter(({ label }) => folded(label).includes(folded(text)))}
+          find={async (text) => options.filter(({ label }) => nameIncludes(label, text))}
         />
         <Alert text={problem} />
         <PrimaryButton

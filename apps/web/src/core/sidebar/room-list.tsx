@@ -1,5 +1,5 @@
 // The sidebar's sections. `sections.ts` decides what is in them.
-import type { Room, Sidebar } from "@parley/client/browser";
+import { type Room, SINCE_0_3_0, type Sidebar } from "@parley/client/browser";
 import {
   type ReactNode,
   useEffect,
@@ -10,8 +10,7 @@ import {
   useSyncExternalStore,
 } from "react";
 import { draftedRooms } from "../../chat/local-storage.ts";
-import { useIsUpgraded } from "../../releases/0.2.0.ts";
-import { useChat, useIsGuest, useRooms, useShown } from "../../ui/chat-context.ts";
+import { useChat, useIsGuest, useRooms, useShown, useSupport } from "../../ui/chat-context.ts";
 import { isDirect, isUnread, peerOf, plainName } from "../../ui/format.ts";
 import { type Run, useIsPhone } from "../../ui/hooks.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
@@ -41,7 +40,6 @@ const SectionMenu = lazyPart(async () => (await import("./own-sections.tsx")).Se
 
 const RECENT_MAX = 6;
 const TITLES = {
-  forYou: "sidebar.forYou",
   starred: "sidebar.starred",
   rooms: "sidebar.rooms",
   direct: "sidebar.direct",
@@ -62,9 +60,9 @@ export const RoomList = memo(function RoomList({ openRoomId, run }: RoomListProp
   const { sections, sidebar } = useSections(openRoomId, useIsAiming(list) || menu.isOpen, listsAll);
   const focus = useListFocus(list);
   const isPhone = useIsPhone();
-  const canArrange = useIsUpgraded();
+  const canArrange = useSupport(SINCE_0_3_0) !== "unsupported";
   const choose = (choice: Partial<Sidebar>) => run(() => client.call("updateSidebar", choice));
-  const fold = (name: Exclude<SectionName, "forYou">, folded: boolean) =>
+  const fold = (name: SectionName, folded: boolean) =>
     typeof name === "string"
       ? choose({ [FOLDS[name]]: folded })
       : run(() => client.call("saveSection", { sectionId: name, folded }));
@@ -98,14 +96,14 @@ export const RoomList = memo(function RoomList({ openRoomId, run }: RoomListProp
                   title={typeof name === "string" ? t(TITLES[name]) : plainName(own?.name ?? "")}
                   isFolded={isFolded}
                   hasUnread={folded.some(isUnread)}
-                  onFold={name !== "forYou" && canArrange ? () => fold(name, !isFolded) : undefined}
+                  onFold={canArrange ? () => fold(name, !isFolded) : undefined}
                 />
                 {own ? <SectionMenu section={own} /> : buttons[name]}
               </header>
               <Rows
                 rooms={rows}
                 openRoomId={openRoomId}
-                hasWords={isPhone && (name === "forYou" || name === "direct")}
+                hasWords={isPhone && name === "direct"}
                 onMenu={menu.open}
               />
               {name === "direct" && sections.older.length > 0 && (
@@ -155,7 +153,7 @@ function useSections(openRoomId: number, isAiming: boolean, listsAll: boolean) {
   const before = shown.current;
   const isHeld = isAiming && before?.sidebar === sidebar && before.chosen === chosen;
   const listing = { rooms: sorted, sidebar, openRoomId, isDrafted, recentIds };
-  const sections = arrange(listing, before?.sections, isHeld);
+  const sections = arrange(listing, isHeld ? before?.sections : undefined);
   useLayoutEffect(() => {
     shown.current = { sections, sidebar, chosen };
   });

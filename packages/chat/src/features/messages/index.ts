@@ -16,9 +16,17 @@ export {
   storeMessage,
   validateBody,
 } from "./messages.ts";
-export { additionOf, NOTICES, type NoticeRow } from "./notices.ts";
+export { additionOf, NOTICES, type NoticeRow, tellActivityRead } from "./notices.ts";
+export {
+  checkChoice,
+  checkPoll,
+  fixedValuesOf,
+  pollMessageOf,
+  withoutVotes,
+} from "./poll-content.ts";
 export { quotedBy } from "./quoted.ts";
 export { REACTIONS } from "./reactions.ts";
+export { dueRepeatingReminders } from "./repeating-reminders.ts";
 export { dueLater, laterView, schedule } from "./scheduled.ts";
 export {
   changeLater,
@@ -28,7 +36,7 @@ export {
   NEXT_DUE,
 } from "./scheduled-store.ts";
 export { recentWith } from "./search.ts";
-export { seenBy } from "./seen.ts";
+export { checkMarkedSeqs, seenBy, setSeen } from "./seen.ts";
 export {
   activeFollow,
   changeFollow,
@@ -42,3 +50,4 @@ export {
 } from "./threads.ts";
 export { moveReadPosition, unreadAtSignIn } from "./unread.ts";
 export { repliesUpTo, unreadInRoom } from "./unread-counts.ts";
+export { choiceOf, storeVote, toChoice, VOTES, withVoters } from "./vote-store.ts";

@@ -1,0 +1,59 @@
+import { type Room, SINCE_0_5_0 } from "@parley/client/browser";
+import { useWhyNot } from "../../../core/composer/why-not.ts";
+import type { ComposerButtonProps, DeferredAdditions, ListPlace } from "../../../core/feature.ts";
+import { useSupport } from "../../../ui/chat-context.ts";
+import { IconButton } from "../../../ui/icon.tsx";
+import { memo } from "../../../ui/in-language.tsx";
+import { partOnDemand } from "../../../ui/lazy.tsx";
+import { MenuEntry } from "../../../ui/menu-entry.tsx";
+import { type OpenDialog, useOpenDialog } from "../../../ui/open-dialog.ts";
+import { POLL } from "./icon.ts";
+import { t } from "./texts.ts";
+
+const Dialog = partOnDemand(async () => (await import("./on-demand/index.ts")).PollDialog);
+
+export const additions: DeferredAdditions = {
+  roomMenu: [{ rank: 8, View: PollItem }],
+  composerButtons: [{ rank: 5, View: memo(PollButton) }],
+  commands: [
+    {
+      rank: 56,
+      name: "poll",
+      syntax: "lines",
+      about: () => t("poll.create"),
+      yieldsToBots: true,
+      run: (context, text) => openDialog(context.open, context, text),
+    },
+  ],
+};
+
+function openDialog(open: OpenDialog, place: ListPlace, text = ""): void {
+  open(({ onClose }) => <Dialog place={place} text={text} onClose={onClose} />);
+}
+
+/** Returns what opens the dialog, or undefined where the servers would refuse a poll. */
+function useCreatePoll({ room, threadRootSeq }: ListPlace): (() => void) | undefined {
+  const open = useOpenDialog();
+  const whyNot = useWhyNot(room, threadRootSeq);
+  if (useSupport(SINCE_0_5_0) !== "supported" || whyNot) return undefined;
+  return () => openDialog(open, { room, threadRootSeq });
+}
+
+function PollItem({ room }: { readonly room: Room }) {
+  const create = useCreatePoll({ room, threadRootSeq: 0 });
+  return create ? <MenuEntry icon={POLL} label={t("poll.create")} onSelect={create} /> : null;
+}
+
+function PollButton(place: ComposerButtonProps) {
+  const create = useCreatePoll(place);
+  if (create === undefined) return null;
+  return (
+    <IconButton
+      icon={POLL}
+      className="create-poll"
+      label={t("poll.create")}
+      aria-haspopup="dialog"
+      onClick={create}
+    />
+  );
+}
