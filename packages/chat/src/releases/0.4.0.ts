@@ -25,3 +25,5 @@ export const undoLeavesSettings = isOf040;
 export const importsIgnoreAccess = isOf040;
 /** Two spellings of a domain made two email addresses. */
 export const comparesDomainsAsSpelt = isOf040;
+/** A second factor kept only its last code, so earlier ones worked again after clocks were set. */
+export const remembersOneCode = isOf040;

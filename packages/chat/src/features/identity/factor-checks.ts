@@ -8,6 +8,7 @@ import type { AskedNode, Caller } from "../../asked-node.ts";
 import { hexOf, NO_BYTES } from "../../bytes.ts";
 import { administers, checkAccountId, denied } from "../../checks.ts";
 import { internalCommand, internalRead } from "../../operation.ts";
+import { remembersOneCode } from "../../releases/0.4.0.ts";
 import { int, rowId, Table, text } from "../../sql/table.ts";
 import { type ApplyContext, signInChange } from "../../state/context.ts";
 import type { ChatState } from "../../state/state.ts";
@@ -32,7 +33,10 @@ export const FACTORS = new Table("second_factors", {
     wrongCodes: int,
     /** A date. Only recovery codes work before it, which are too long to be guessed. */
     pausedUntilMs: int,
+    /** The last values of `usedStep`, joined by commas. Clocks that are set may return to them. */
+    earlierSteps: text,
   },
+  addedFrom: "earlierSteps",
   indexes: { second_factors_by_revision: "(revision)" },
 });
 type FactorRow = Readonly<typeof FACTORS.blank>;
@@ -49,6 +53,7 @@ const FIRST_PAUSE_MS = 2 * MINUTE_MS;
  * The periods by which a used code can be ahead of a fresh one, unless the clocks were set back.
  */
 const STEPS_APART_MAX = 20;
+const EARLIER_STEPS_MAX = 20;
 
 export function recoveryHashesOf({ recoveryHashes }: FactorRow): string[] {
   return recoveryHashes === "" ? [] : recoveryHashes.split(",");
@@ -137,8 +142,17 @@ export const countWrongCode = internalCommand("countWrongCode", {
   },
 });
 
+function earlierStepsOf({ earlierSteps }: FactorRow): number[] {
+  return earlierSteps === "" ? [] : earlierSteps.split(",").map(Number);
+}
+
+function isStepUsed(factor: FactorRow, step: number): boolean {
+  const behind = factor.usedStep - step;
+  return (behind >= 0 && behind <= STEPS_APART_MAX) || earlierStepsOf(factor).includes(step);
+}
+
 export function spendProof(
-  { db, dateMs }: ApplyContext,
+  { state, db, dateMs }: ApplyContext,
   factor: FactorRow,
   proof: FactorProof | undefined,
 ): void {
@@ -149,11 +163,12 @@ export function spendProof(
   if (step > 0) checkNotPaused(factor, dateMs);
   const hashes = recoveryHashesOf(factor);
   const left = hashes.filter((hash) => hash !== hexOf(proof.recoveryHash));
-  const behind = factor.usedStep - step;
-  const isUsed =
-    step > 0 ? behind >= 0 && behind <= STEPS_APART_MAX : left.length === hashes.length;
+  const isUsed = step > 0 ? isStepUsed(factor, step) : left.length === hashes.length;
   if (isUsed) throw new ParleyError("WRONG_CODE", texts.usedCode);
-  const spent = { usedStep: step || factor.usedStep, recoveryHashes: left.join() };
+  const steps = earlierStepsOf(factor);
+  if (step > 0 && !remembersOneCode(state)) steps.push(factor.usedStep);
+  const earlierSteps = steps.slice(-EARLIER_STEPS_MAX).join();
+  const spent = { usedStep: step || factor.usedStep, earlierSteps, recoveryHashes: left.join() };
   db.update(FACTORS, factor, { ...spent, wrongCodes: 0, pausedUntilMs: 0 });
 }
 

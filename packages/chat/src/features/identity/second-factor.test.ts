@@ -40,6 +40,20 @@ test("each code works once, also if it is tried twice at once, and however it is
   }
 });
 
+test.for([1, -1])("a code stays spent after the clocks were off by %i h", async (hours) => {
+  const { world, logIn } = await withFactor();
+  const { clock } = world;
+  const rightMs = clock.wallMs() + 30_000;
+  const logInAt = (atMs: number) => {
+    clock.wallMs = () => atMs;
+    return logIn(codeAt(world));
+  };
+  expect(await logInAt(rightMs)).toBe("ok");
+  expect(await logInAt(rightMs + hours * 3_600_000)).toBe("ok");
+  expect(await logInAt(rightMs)).toContain("has been used");
+  expect(await logInAt(rightMs + 30_000)).toBe("ok");
+});
+
 test("guessing pauses the app's codes without filling the log, and a recovery code ends that", async () => {
   const { world, logIn } = await withFactor();
   await world.clock.advance(30_000);
