@@ -178,7 +178,9 @@ describe.runIf(HAS_HISTORY && WHOLE_CHROMIUM !== undefined)("a release", SUITE, 
       expect(await page.getByLabel("Theme").textContent()).toContain("Dark");
       expect(await page.getByLabel("Show when I'm typing").isChecked()).toBe(false);
       await page.getByRole("tab", { name: "Notifications" }).click();
-      expect(await page.getByLabel("Notify me about").textContent()).toContain("All messages");
+      await expect
+        .poll(() => page.getByLabel("Notify me about").textContent())
+        .toContain("All messages");
     },
   );
 

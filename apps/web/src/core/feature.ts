@@ -69,8 +69,8 @@ export interface Entries {
   overMessages: Part<ListPlace>;
   /** Above a composer, also one that stands without a list. */
   underMessages: Part<ListPlace>;
-  /** Where a room's list begins. `beforeSeq` is its first message, or the one still to come. */
-  beforeMessages: Part<{ room: Room; beforeSeq: number }>;
+  /** Where a room's list begins. */
+  beforeMessages: Part<{ room: Room }>;
   /** Under a date in a list. `beforeSeq` is the first message of that day. */
   afterDay: Part<{ beforeSeq: number }>;
   /** They apply while the focus is in the list. */

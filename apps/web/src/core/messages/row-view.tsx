@@ -66,9 +66,8 @@ export function RowView({ row, ...list }: ReturnType<typeof useRowContext> & { r
 }
 
 export function BeforeMessages() {
-  const { room, threadRootSeq, messages } = useListed();
-  const beforeSeq = messages[0]?.seq ?? room.lastSeq + 1;
-  return threadRootSeq === 0 && <Added to="beforeMessages" room={room} beforeSeq={beforeSeq} />;
+  const { room, threadRootSeq } = useListed();
+  return threadRootSeq === 0 && <Added to="beforeMessages" room={room} />;
 }
 
 /** This is the only way into threads whose root message is hidden. */
