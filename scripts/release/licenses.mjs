@@ -10,6 +10,13 @@ const ALSO_BUNDLED = /\/(?:@fontsource[^/]*\/[^/]+|minisearch|rolldown|vite)$/;
 const NOTICES_IN_SOURCE = {
   "@bufbuild/protobuf": ["dist/esm/index.js", "dist/esm/wire/varint.js"],
 };
+/** Libraries that contain another's code, and lack its notice. That is kept in `notices/`. */
+const CONTAINED = { "multilingual-stemmer": ["Snowball"] };
+
+function noticeOf(name) {
+  const text = readFileSync(join(import.meta.dirname, "notices", `${name}.txt`), "utf8");
+  return `It contains ${name}:\n\n${text}`;
+}
 
 function sectionOf(folder) {
   const { name, version, license, author } = readJson(join(folder, "package.json"));
@@ -20,7 +27,7 @@ function sectionOf(folder) {
   const comments = (NOTICES_IN_SOURCE[name] ?? []).map(
     (file) => /^(\/\/.*\n)+/.exec(read(file))[0],
   );
-  const texts = [...files.map(read), ...comments];
+  const texts = [...files.map(read), ...comments, ...(CONTAINED[name] ?? []).map(noticeOf)];
   if (texts.length === 0) {
     if (license === undefined) throw new Error(`${name} states no licence`);
     texts.push(`By ${author?.name ?? author ?? "its authors"}. It ships no licence text.`);

@@ -112,6 +112,7 @@ function contentTests(): void {
     const licenses = readFileSync(join(INSTALLED, "THIRD-PARTY-LICENSES.txt"), "utf8");
     const all = [...bundled, "react", "@fontsource-variable/inter"];
     expect(all.filter((name) => !licenses.includes(`==== ${name} `))).toEqual([]);
+    expect(licenses).toContain("Neither the name of the Snowball project");
   });
 }
 
@@ -140,6 +141,7 @@ export function npmTests(): void {
     await startServer(shell);
     expect(await shell.run("parley history attic")).toContain("🎉");
     expect(await shell.run("parley search hello")).toContain("there");
+    expect(await shell.run("parley search helloing --word-forms en")).toContain("there");
   });
 
   test("npx runs a cluster from the tarball under Node 20", async () => {

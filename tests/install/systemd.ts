@@ -178,5 +178,6 @@ export function systemdTests(): void {
     expect(await shell.succeeds(curl(2))).toBe(false);
     await shell.run("parley send attic again");
     expect(await shell.run("parley history attic")).toMatch(/hello.*again/s);
+    expect(await shell.run("parley search helloing --word-forms en")).toContain("hello");
   });
 }
