@@ -55,7 +55,7 @@ export function matchesIn(
         const terms = read.get(bucket) ?? readBucket(db, firstBucketId + bucket, lastId);
         if (terms === undefined) return undefined;
         read.set(bucket, terms);
-        find(terms, firstId, lookup, (id) => matches?.has(id) !== false && left.add(id));
+        find(terms, firstId, lookup, (id) => left.add(id), matches);
       }
     }
     if (left.size === 0) {

@@ -70,8 +70,13 @@ function japaneseForms(letters: readonly string[]): Forms | undefined {
 /** `spelled`: the word with `ue` for each `ü` that was typed. */
 function wordForms(word: string, spelled: string, languages: readonly Language[]) {
   const variations = variationsOf(word, languages);
+  const beginnings = shortest(variations.flatMap((one) => one.beginnings));
+  const parts = shortest(variations.flatMap((one) => one.parts));
+  // This rules out most words of a text at once. Words have no signs that would need escaping.
+  const likely = new RegExp([`^(?:${beginnings.join("|")})`, ...parts].join("|"));
   const known = new Map<string, number>();
   const closenessOf = (other: string): number => {
+    if (!likely.test(other)) return 0;
     let closeness = known.get(other);
     if (closeness === undefined) {
       closeness = Math.max(0, ...variations.map((one) => one.closenessOf(other)));
@@ -85,8 +90,6 @@ function wordForms(word: string, spelled: string, languages: readonly Language[]
       ? Closeness.same
       : closenessOf(other);
   const accepts = (term: string): boolean => closenessOf(term) > 0;
-  const beginnings = shortest(variations.flatMap((one) => one.beginnings));
-  const parts = shortest(variations.flatMap((one) => one.parts));
   const lookups: Lookup[] = [
     ...spellings.filter((one) => one !== word).map((one) => lookupOf(one, false)),
     ...beginnings.map((one) => ({ ...lookupOf(one, true), accepts })),

@@ -39,7 +39,7 @@ interface FormMatch {
 }
 
 /** Returns a function that finds the first forms of a phrase in a text, which has these `words`. */
-export function formsIn(text: string, words: string): (phrase: Phrase) => FormMatch[] {
+function formsIn(text: string, words: string): (phrase: Phrase) => FormMatch[] {
   let parts: string[] | undefined;
   let spelled: string[] | undefined;
   return ({ forms }) => {
@@ -82,10 +82,19 @@ export function lookupsOf(phrase: Phrase): Lookup[][] {
   ]);
 }
 
-/** Where the phrases stand in a text; undefined unless all of them do. */
-export function findPhrases(text: string, phrases: readonly Phrase[]): TextRange[] | undefined {
-  if (phrases.length === 0) return [];
-  const words = wordsOf(text);
+interface Occurrences {
+  /** The text's words between spaces, and each phrase as it would stand there. */
+  readonly readings: readonly { seam: Seam; line: string; sought: string[] }[];
+  /** Of each phrase. */
+  readonly forms: readonly FormMatch[][];
+}
+
+/** Undefined unless the text, which has these `words`, has all of the phrases. */
+export function occurrencesIn(
+  text: string,
+  words: string,
+  phrases: readonly Phrase[],
+): Occurrences | undefined {
   const hasSeams = [words, ...phrases.map((one) => one.words)].some((one) => one.includes("'"));
   const readings = (hasSeams ? ([" ", ""] as const) : ([" "] as const)).map((seam) => ({
     seam,
@@ -96,7 +105,16 @@ export function findPhrases(text: string, phrases: readonly Phrase[]): TextRange
   const isFound = (_: Phrase, at: number) =>
     forms[at]?.length !== 0 ||
     readings.some(({ line, sought }) => line.includes(sought[at] as string));
-  if (!phrases.every(isFound)) return undefined;
+  return phrases.every(isFound) ? { readings, forms } : undefined;
+}
+
+/** Where the phrases stand in a text; undefined unless all of them do. */
+export function findPhrases(text: string, phrases: readonly Phrase[]): TextRange[] | undefined {
+  if (phrases.length === 0) return [];
+  const words = wordsOf(text);
+  const found = occurrencesIn(text, words, phrases);
+  if (found === undefined) return undefined;
+  const { readings, forms } = found;
   const parts = placesOf(text);
   const ofForms = forms.flat().flatMap(({ first, last }) => {
     const start = parts[first]?.start;

@@ -70,12 +70,16 @@ export function forEachTerm(bucket: Uint8Array, visit: (start: number, end: numb
   }
 }
 
-/** Calls `found` for each text that has the term, in no order, with `firstId` + its number. */
+/**
+ * Calls `found` for each text that has the term, in no order, with `firstId` + its number.
+ * With `within`, only for those ids.
+ */
 export function find(
   bucket: Uint8Array,
   firstId: number,
   lookup: Lookup,
   found: (id: number) => void,
+  within?: ReadonlySet<number>,
 ): void {
   const { term, isPrefix, among, accepts, isInner } = lookup;
   const view = new DataView(bucket.buffer, bucket.byteOffset, bucket.length);
@@ -88,13 +92,18 @@ export function find(
       ? hasInside(bucket, at, length, term)
       : sameBytes(bucket, at, term, 0, term.length);
     if (!fits) continue;
+    // Decoding a term costs more than seeing that none of its texts is wanted.
+    let wantedAt = at + length + 2;
+    while (wantedAt < end && within?.has(firstId + view.getUint16(wantedAt)) === false)
+      wantedAt += 2;
+    if (wantedAt === end) continue;
     const isWhole = length < TERM_BYTES_MAX;
     if (accepts && isWhole && !accepts(utf8.decode(bucket.subarray(at, at + length)))) continue;
     const afterId = among ? among.get(utf8.decode(bucket.subarray(at, at + length))) : -1;
     if (afterId === undefined) continue;
-    for (at += length + 2; at < end; at += 2) {
+    for (at = wantedAt; at < end; at += 2) {
       const id = firstId + view.getUint16(at);
-      if (id > afterId) found(id);
+      if (id > afterId && within?.has(id) !== false) found(id);
     }
   }
 }

@@ -280,8 +280,8 @@ export const CHAT_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "packages/chat/src/features/messages/search.ts",
-        search: "if (hiddenId === undefined || id <= hiddenId) return false;",
-        replacement: "if (hiddenId !== undefined && id <= hiddenId) return false;",
+        search: "return hiddenId !== undefined && id > hiddenId;",
+        replacement: "return hiddenId === undefined || id > hiddenId;",
       },
       {
         file: "packages/chat/src/features/messages/search.ts",

@@ -927,6 +927,21 @@ test("by relevance: words together, as typed, in a short text, as forms, and las
   expect([note, nextPageToken]).toEqual([undefined, ""]);
 });
 
+test.for(["needle", "need", '"needle"', "needles", "needle -hay", "dont", "from:@me"])(
+  "both orders have the same hits and marks for %s",
+  (query) => {
+    const { world, anna, roomId } = trio();
+    for (const text of ["needle needle", "don't needle", "needles in hay", "needless", "hay"])
+      world.send(anna, roomId, text);
+    const hitsBy = (byRelevance: boolean) =>
+      pageOf(world.db, anna.accountId, { query, wordForms: "en", lenient: true, byRelevance }).hits;
+    expect(hitsBy(true)).not.toEqual([]);
+    expect(new Set(hitsBy(true))).toEqual(new Set(hitsBy(false)));
+    if (query.includes("need") && query !== "needles")
+      expect(hitsBy(true)[0]?.message?.body).toBe("needle needle");
+  },
+);
+
 test("P11: by relevance, older batches follow with a note, and each match comes once", () => {
   const { world, anna, roomId } = trio();
   const sent = Array.from({ length: LIMITS.searchRankedMax + 70 }, (_, at) =>

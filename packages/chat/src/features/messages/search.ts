@@ -7,6 +7,7 @@ import {
   type SearchHit,
   type SearchNote,
   type SearchRequest,
+  type TextRange,
   untranslated,
 } from "@parley/protocol";
 import { searchedTextOf } from "@parley/protocol/text";
@@ -18,7 +19,8 @@ import { innerBucketsAt } from "../../search/part-filters.ts";
 import { findPhrases, lookupsOf } from "../../search/phrases.ts";
 import { BUCKETS, type Lookup, lookupOf } from "../../search/postings.ts";
 import { phraseSearch, type SearchQuery } from "../../search/query.ts";
-import { followedTo, SEGMENTS, tagsOf } from "../../search/segments.ts";
+import { relevanceOf } from "../../search/relevance.ts";
+import { followedTo, SEGMENTS, type Text, tagsOf } from "../../search/segments.ts";
 import { skipperOf } from "../../search/summaries.ts";
 import { query, scalar } from "../../sql/database.ts";
 import { blockedIds } from "../../state/access.ts";
@@ -26,11 +28,11 @@ import { LAST_ID } from "../../state/catch-up.ts";
 import type { ReadContext } from "../../state/context.ts";
 import { messagesWhere } from "../../state/joins.ts";
 import { pageSize, pageToken, positionOf } from "../../state/paging.ts";
-import type { AccountRow, MessageRow } from "../../state/tables.ts";
+import type { AccountRow } from "../../state/tables.ts";
 import { IS_IMPORTED, STORED_AT_MS } from "../../state/tables.ts";
 import { ALL_EPOCHS, revisionRanges } from "../shared/epoch-store.ts";
 import { type IdRange, importedIdsBetween, importedRuns } from "../shared/import-store.ts";
-import { mergedByDate } from "./search-by-date.ts";
+import { type Found, mergedByDate } from "./search-by-date.ts";
 import { rankedPage } from "./search-by-relevance.ts";
 import { scopeOf } from "./search-scope.ts";
 
@@ -77,12 +79,36 @@ const SIFT = query<[id: number, roomId: number]>(
      OR exact OR ? AND attachments IS NOT NULL OR ${LIKE} AND ${LIKE} AND ${LIKE})
    ORDER BY id DESC`,
 );
-const LOOK = query<number[]>(
-  `SELECT room_id, sent_at_ms, reactions IS NOT NULL, pinned_revision, attachments IS NOT NULL,
-   thread_root_seq > 0 OR thread IS NOT NULL, ${IS_IMPORTED}
-   FROM messages WHERE id = ? AND deleted = 0`,
+/** Only what matching needs, since most candidates of a ranked page are never shown. */
+const CANDIDATE = query<Candidate>(
+  `SELECT id, room_id, author_id, sent_at_ms, body, exact, mentions, attachments FROM messages
+   WHERE id = ? AND deleted = 0 AND sent_at_ms >= ? AND sent_at_ms < ?
+   AND (? OR reactions IS NOT NULL) AND (? OR attachments IS NOT NULL)
+   AND (? OR pinned_revision > 0) AND (? OR thread_root_seq > 0 OR thread IS NOT NULL)
+   AND iif(${IS_IMPORTED}, ?, ?)`,
+  ([id, roomId, authorId, sentAtMs, body, exact, mentions, attachments]) =>
+    ({
+      id,
+      roomId,
+      authorId,
+      sentAtMs,
+      body,
+      exact: exact === 1,
+      mentions,
+      attachments,
+    }) as Candidate,
 );
 const MESSAGE = messagesWhere("m.id = ?");
+
+type Candidate = Text & { readonly sentAtMs: number };
+
+interface Match<Result> {
+  readonly row: Candidate;
+  /** The message's own text, and that with the names of its files if they are searched. */
+  readonly words: string;
+  readonly text: string;
+  readonly result: Result;
+}
 
 /** A query whose names have been looked up. */
 interface Search {
@@ -137,7 +163,8 @@ function pageByDate(
 
 /** The page words a note by its subject. */
 const PARTLY_RANKED: SearchNote = {
-  message: untranslated("Only the newest results were ranked together. Older ones follow.").english,
+  message: untranslated("Only the newest results were ranked together. Older ones may follow.")
+    .english,
   subject: "search_ranked",
   named: "",
   limit: LIMITS.searchRankedMax,
@@ -151,11 +178,21 @@ function pageByRelevance(
 ) {
   const list = ["search by relevance", account.id, request.query];
   const whole = lookUp(context, request, account, context.revision + 1);
-  const { hits, next, isPartial } = rankedPage(
-    { phrases: whole.query.phrases, beforeId: whole.beforeId },
+  const { phrases } = whole.query;
+  const relevance = (text: string, words: string): number | undefined => {
+    const ofAll = relevanceOf(text, phrases);
+    if (ofAll === undefined || text === words) return ofAll;
+    // The names of files must not count against a message by making it longer.
+    return Math.max(ofAll, relevanceOf(words, phrases) ?? 0);
+  };
+  const { matches, next, isPartial } = rankedPage<Match<number>>(
+    whole.beforeId,
     positionOf(list, request.pageToken),
     size,
-    (range, batchSize) => findPage(context, narrowed(whole, range), batchSize),
+    (range, batchSize) => findMatches(context, narrowed(whole, range), batchSize, relevance),
+  );
+  const hits = matches.map((match) =>
+    hitOf(context, whole.query, match, findPhrases(match.text, phrases) ?? []),
   );
   const note = noteOf(whole.query) ?? (isPartial && hits.length > 0 ? PARTLY_RANKED : undefined);
   return { hits, nextPageToken: next && pageToken(list, next), note };
@@ -259,45 +296,62 @@ function firstAmong(context: ReadContext, fromId: number, beforeId: number, ms: 
   return low;
 }
 
-/** `nextBeforeId`: the next page is of messages before it; 0 = there is none. */
-function findPage(
+function findPage(context: ReadContext, search: Search, size: number): Found {
+  const { matches, nextBeforeId } = findMatches(context, search, size, (text) =>
+    findPhrases(text, search.query.phrases),
+  );
+  const hits = matches.map((match) => hitOf(context, search.query, match, match.result));
+  return { hits, nextBeforeId };
+}
+
+/**
+ * `match` returns undefined for a text that lacks a phrase.
+ * `nextBeforeId`: the next page is of messages before it; 0 = there is none.
+ */
+function findMatches<Result>(
   context: ReadContext,
   search: Search,
   size: number,
-): { hits: SearchHit[]; nextBeforeId: number } {
-  const hits: SearchHit[] = [];
+  match: (text: string, words: string) => Result | undefined,
+): { matches: Match<Result>[]; nextBeforeId: number } {
+  const matches: Match<Result>[] = [];
   let lookedAt = 0;
   let characters = 0;
   let lastId = search.beforeId;
-  if (search.rooms.size === 0) return { hits, nextBeforeId: 0 };
+  if (search.rooms.size === 0) return { matches, nextBeforeId: 0 };
   const end = { beforeId: 0 };
+  const filters = filtersOf(search);
   for (const id of candidates(context, search, end)) {
     if (lookedAt >= LOOKED_AT_MAX || characters >= CHARACTERS_MAX)
-      return { hits, nextBeforeId: lastId };
+      return { matches, nextBeforeId: lastId };
     lookedAt += 1;
     lastId = id;
-    const found = isEligible(context, id, search) && context.db.get(MESSAGE, id);
-    if (!found) continue;
-    const words = searchedTextOf(found.row);
-    const text = search.hasFileNames ? withFileNames(found.row, words) : words;
-    characters += text.length + (found.row.exact ? PARSING_COST * found.row.body.length : 0);
-    const ranges = hasTags(found.row, search) ? findPhrases(text, search.query.phrases) : undefined;
-    if (ranges === undefined || search.query.excluded.some((one) => findPhrases(text, [one])))
+    const row = context.db.get(CANDIDATE, id, ...filters);
+    if (row === undefined || !isVisible(row, search)) continue;
+    const words = searchedTextOf(row);
+    const text = search.hasFileNames ? withFileNames(row, words) : words;
+    characters += text.length + (row.exact ? PARSING_COST * row.body.length : 0);
+    const result = hasTags(row, search) ? match(text, words) : undefined;
+    if (result === undefined || search.query.excluded.some((one) => findPhrases(text, [one])))
       continue;
     // One more than asked for says that there is another page.
-    if (hits.length === size) return { hits, nextBeforeId: hits.at(-1)?.message?.id ?? 0 };
-    const hit = { message: found.message, ...splitRanges(found.row, words, ranges) };
-    hits.push(withRangesInBody(hit, words, search.query));
+    if (matches.length === size) return { matches, nextBeforeId: matches.at(-1)?.row.id ?? 0 };
+    matches.push({ row, words, text, result });
   }
-  return { hits, nextBeforeId: end.beforeId };
+  return { matches, nextBeforeId: end.beforeId };
 }
 
-/** The matches of an exact message were found in its words. Older clients mark them in its body. */
-function withRangesInBody(hit: SearchHit, text: string, { phrases }: SearchQuery): SearchHit {
-  const { message, ranges } = hit;
-  if (!message?.exact) return hit;
-  const inPlainText = { text, ranges };
-  return { ...hit, ranges: findPhrases(message.body, phrases) ?? [], inPlainText };
+function hitOf(
+  { db }: ReadContext,
+  { phrases }: SearchQuery,
+  { row, words }: Match<unknown>,
+  ranges: readonly TextRange[],
+): SearchHit {
+  const hit = { message: db.get(MESSAGE, row.id)?.message, ...splitRanges(row, words, ranges) };
+  if (!row.exact) return hit;
+  // The matches of an exact message were found in its words. Older clients mark them in its body.
+  const inPlainText = { text: words, ranges: hit.ranges };
+  return { ...hit, ranges: findPhrases(row.body, phrases) ?? [], inPlainText };
 }
 
 /** Where the next page begins, if there was too much to ask or sift; otherwise 0. */
@@ -413,23 +467,26 @@ function sieve({ db }: ReadContext, search: Search, end: End) {
   };
 }
 
-/** Checks visibility and filters, which is cheaper than matching the text. */
-function isEligible(context: ReadContext, id: number, search: Search): boolean {
-  const { query, rooms, isImported } = search;
-  const row = context.db.get(LOOK, id);
-  if (row === undefined) return false;
-  if (isImported !== undefined && isImported !== (row.at(-1) === 1)) return false;
-  const [roomId = 0, sentAtMs = 0, hasReactions, pinnedRevision = 0, hasFiles, isOfThread] = row;
-  const hiddenId = rooms.get(roomId);
-  if (hiddenId === undefined || id <= hiddenId) return false;
-  if (sentAtMs < query.sinceMs || sentAtMs >= query.beforeMs) return false;
-  if (query.has.has("reaction") && hasReactions === 0) return false;
-  if (query.has.has("file") && hasFiles === 0) return false;
-  if (query.isOfThreads && isOfThread === 0) return false;
-  return !query.has.has("pin") || pinnedRevision > 0;
+/** The parameters of `CANDIDATE` after the id. */
+function filtersOf({ query, isImported }: Search): number[] {
+  return [
+    query.sinceMs,
+    query.beforeMs,
+    !query.has.has("reaction"),
+    !query.has.has("file"),
+    !query.has.has("pin"),
+    !query.isOfThreads,
+    isImported !== false,
+    isImported !== true,
+  ].map(Number);
 }
 
-function hasTags(message: MessageRow, { tags, notBy }: Search): boolean {
+function isVisible({ id, roomId }: Candidate, { rooms }: Search): boolean {
+  const hiddenId = rooms.get(roomId);
+  return hiddenId !== undefined && id > hiddenId;
+}
+
+function hasTags(message: Candidate, { tags, notBy }: Search): boolean {
   if (notBy.includes(message.authorId)) return false;
   const own = tagsOf(message).split(" ");
   return tags.every(({ among }) => own.some((tag) => among?.has(tag)));
