@@ -27,3 +27,6 @@ export function setBrand(name: string, logoVersion: number): void {
   write(KEY, name || logoVersion ? JSON.stringify([name, logoVersion]) : undefined);
   brand.set(brandOf(name, logoVersion));
 }
+
+/** The tag that an admin has set. Empty if there is none, or it has not arrived yet. */
+export const teamLanguage = new ObservableValue<string>("");

@@ -4,7 +4,7 @@ import { ObservableValue, SINCE_0_3_0, supportFor, type Team } from "@parley/cli
 import type { Chat } from "../../../chat/chat.ts";
 import { keepLoading } from "../../../chat/network.ts";
 import { perChat } from "../../../chat/per-chat.ts";
-import { hasBots, setBrand } from "../../../chat/team.ts";
+import { hasBots, setBrand, teamLanguage } from "../../../chat/team.ts";
 import { useChat } from "../../../ui/chat-context.ts";
 import { useStore } from "../../../ui/hooks.ts";
 
@@ -42,6 +42,7 @@ class OwnTeam extends ObservableValue<Team | undefined> {
     this.#revision = revision;
     this.set(team);
     setBrand(team.name, team.logoVersion);
+    teamLanguage.set(team.language ?? "");
   }
 }
 

@@ -6,10 +6,11 @@ import {
   shorterSearch,
 } from "@parley/client/browser";
 import { useEffect, useEffectEvent } from "react";
+import { teamLanguage } from "../../../chat/team.ts";
 import { locale } from "../../../text/locale.ts";
 import { problemText } from "../../../text/problem-text.ts";
 import { useChat } from "../../../ui/chat-context.ts";
-import { useAction } from "../../../ui/hooks.ts";
+import { useAction, useStore } from "../../../ui/hooks.ts";
 import { useWhileTyping } from "../../../ui/while-typing.ts";
 
 const ASKED = {
@@ -20,23 +21,24 @@ const ASKED = {
   byDate: true,
 };
 
-/** Those in which the person is likely to write. */
-function ownLanguages(): string {
-  return [locale.language, "en", ...navigator.languages].join();
+/** Those in which the person and the team are likely to write. */
+function useLanguages(): string {
+  const tags = [locale.language, useStore(teamLanguage), "en", ...navigator.languages];
+  return tags.filter(Boolean).join();
 }
 
 /** The hits of a query while it is typed. An empty one asks nothing. */
 export function useSearch(query: string, byRelevance: boolean) {
   const { client, sync } = useChat();
   const more = useAction();
+  const wordForms = useLanguages();
   const page = (typed: string, pageToken: string, signal?: AbortSignal) =>
     searchLocalDays(
-      (request) =>
-        client.search({ ...request, ...ASKED, wordForms: ownLanguages(), byRelevance }, { signal }),
+      (request) => client.search({ ...request, ...ASKED, wordForms, byRelevance }, { signal }),
       typed,
       pageToken,
     );
-  const first = useWhileTyping(query && `${byRelevance} ${query}`, async (signal) => {
+  const first = useWhileTyping(query && `${byRelevance} ${wordForms} ${query}`, async (signal) => {
     if (query === "") return undefined;
     more.dismiss();
     return { ...(await page(query, "", signal)), byRelevance };
