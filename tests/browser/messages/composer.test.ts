@@ -244,7 +244,7 @@ describe("the composer", () => {
     await page.getByRole("menuitem", { name: "Add row" }).click();
     await expect.poll(() => field.locator("tr").count()).toBe(3);
     await page.keyboard.press("Tab");
-    await press("7", `${table.replace("90", "7")}\n|  |  |`);
+    await press("7", `${table}\n|  | 7 |`);
     await hasNoViolations(page);
     await press("Enter", "");
     await page.getByRole("cell", { name: "München" }).waitFor();

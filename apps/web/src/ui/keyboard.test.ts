@@ -16,6 +16,8 @@ test.for([
   ["Greek", "Ctrl Shift F", press("Ctrl Shift", "Φ", "KeyF")],
   ["Arabic", "Ctrl Shift X", press("Ctrl Shift", "ْ", "KeyX")],
   ["Arabic", "Ctrl Shift L", press("Ctrl Shift", "/", "KeyL")],
+  ["English", "Ctrl Shift 7", press("Ctrl Shift", "&", "Digit7")],
+  ["German", "Ctrl Shift 8", press("Ctrl Shift", "(", "Digit8")],
   ["German", "Ctrl /", press("Ctrl Shift", "/", "Digit7")],
   ["Russian", "Ctrl /", press("Ctrl", ".", "Slash")],
   ["Arabic", "/", press("", "ظ", "Slash")],

@@ -43,6 +43,8 @@ function keyName({ key = "", code = "", shiftKey }: Press): string {
   const isLatin = /^[ -~]+$/.test(key);
   // With Shift, such layouts have ordinary punctuation on some letters.
   if (code.startsWith("Key") && (!isLatin || shiftKey)) return code.slice(3);
+  // Shift turns a digit into a sign. A slash there, as in German, has shortcuts of its own.
+  if (code.startsWith("Digit") && shiftKey && key !== "/") return code.slice(5);
   // Russian and Hebrew have their full stop there.
   if (code === "Slash" && (!isLatin || key === ".")) return "/";
   return { ArrowUp: "↑", ArrowDown: "↓" }[key] ?? key;

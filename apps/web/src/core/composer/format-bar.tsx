@@ -19,10 +19,10 @@ const BUTTONS = [
   ["italic", "format.italic", "Ctrl I"],
   ["strike", "format.strike", "Ctrl Shift X"],
   ["link", "format.link", "Ctrl K"],
-  ["list", "format.list"],
-  ["numberedList", "format.numberedList"],
-  ["quote", "format.quote"],
-  ["code", "format.code"],
+  ["list", "format.list", "Ctrl Shift 8"],
+  ["numberedList", "format.numberedList", "Ctrl Shift 7"],
+  ["quote", "format.quote", "Ctrl Shift 9"],
+  ["code", "format.code", "Ctrl Shift C"],
   ["codeBlock", "format.codeBlock"],
 ] as const;
 

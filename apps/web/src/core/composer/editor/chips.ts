@@ -2,7 +2,7 @@
 // within a word, it turns back into text.
 import { foldName, NAMINGS_MAX, namingsIn, whoIs } from "@parley/protocol/text";
 import { Mark, type Node } from "prosemirror-model";
-import type { Transaction } from "prosemirror-state";
+import type { EditorState, Selection, Transaction } from "prosemirror-state";
 import { withAddressMarks } from "./addresses.ts";
 import { perNode } from "./per-node.ts";
 import { marks, nodes, schema } from "./schema.ts";
@@ -39,7 +39,7 @@ export function updateChips(tr: Transaction, findLabel: FindLabel): void {
     for (const { node, offset, length, names } of candidatesIn(block)) {
       const from = at + 1 + offset;
       const allowed = at < quoteEnd ? names.filter((name) => name.startsWith("#")) : names;
-      const isBeingTyped = selection.to > from && selection.from <= from + length;
+      const isBeingTyped = touchesName(selection, from, length);
       if (node.type === nodes.chip && !allowed.includes(node.attrs.word))
         changes.push([from, from + 1, toText(node)]);
       if (node.type === nodes.chip || isBeingTyped) continue;
@@ -51,6 +51,23 @@ export function updateChips(tr: Transaction, findLabel: FindLabel): void {
     return false;
   });
   for (const change of changes.reverse()) tr.replaceWith(...change);
+}
+
+function touchesName(selection: Selection, from: number, length: number): boolean {
+  return selection.to > from && selection.from <= from + length;
+}
+
+/** Whether the selection may keep a name from becoming a chip. */
+export function isAtName({ doc, selection }: EditorState): boolean {
+  let isFound = false;
+  doc.nodesBetween(selection.from, selection.to, (block, at) => {
+    if (block.type !== nodes.line) return true;
+    isFound ||= candidatesIn(block).some(
+      ({ node, offset, length }) => node.isText && touchesName(selection, at + 1 + offset, length),
+    );
+    return false;
+  });
+  return isFound;
 }
 
 const toText = (node: Node): Node => schema.text(node.textContent, node.marks);

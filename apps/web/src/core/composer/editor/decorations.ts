@@ -19,7 +19,9 @@ export function decorationsOf(doc: Node, pageDirection: string): DecorationSet {
       if (group[0].type !== nodes.li && group[0].type !== nodes.tr)
         dir = directionOfBlock(toSyntax(group)) ?? dir;
       for (const block of group) {
-        if (dir !== inherited && block.type !== nodes.pre)
+        // The styles align items by their list's own attribute.
+        const isList = block.type === nodes.ul || block.type === nodes.ol;
+        if ((dir !== inherited || isList) && block.type !== nodes.pre)
           all.push(Decoration.node(at, at + block.nodeSize, { dir }));
         if (!block.isTextblock) visit(block, at + 1, dir);
         for (const { from, to } of block.type === nodes.line ? addressesIn(block) : [])

@@ -27,10 +27,12 @@ import { trimBody, withoutEmptyParts } from "../trimming.ts";
 import { withAddressMarks } from "./addresses.ts";
 import { removeStart, replaceDocument } from "./changes.ts";
 import { clipboardSerializer, copySlice } from "./copying.ts";
+import { decorationsOf } from "./decorations.ts";
 import { FORMATS } from "./formats.ts";
 import { insertPlainText, insertTree } from "./insert.ts";
 import { KEYS } from "./keys.ts";
 import { setLink, toLinkUrl } from "./links.ts";
+import { TABLE_COMMANDS } from "./on-demand/tables.ts";
 import { toSourceText } from "./pasted-sources.ts";
 import { nodes } from "./schema.ts";
 import { toCommandOrDocument, toCommandOrMessage } from "./slash-commands.ts";
@@ -387,7 +389,10 @@ test("a paste between two words keeps its words, numbers and line ends, in eithe
         return { body: now.text.slice(0, from) + insert + now.text.slice(to), exact };
       });
       for (const sent of [typist.message, ...inBoxes]) {
-        expect(lineOf(sent).replace(/[~“”]/g, "")).toContain(words.replace(/\s/g, " "));
+        const line = lineOf(sent).replace(/[~“”]/g, "");
+        // In a list, each pasted line gets a marker.
+        const marker = keys === "- " ? /• /g : keys === "1. " ? /[23]\. /g : "";
+        expect(line.replace(marker, "")).toContain(words.replace(/\s/g, " "));
         const [, left, right] = /L(\s*).*?(\s*)R/s.exec(plainTextOf(sent)) ?? [];
         if (before) expect(left).toMatch(before === " " ? /\s/ : /\n/);
         if (after) expect(right).toMatch(after === " " ? /\s/ : /\n/);
@@ -541,4 +546,89 @@ test("plain text means the same in an exact box, whose flag goes with its text",
   const { insert: body, exact } = pasteInBox(now, true, text);
   expect(parse({ body, exact }).slice(1)).toEqual(parse({ body: text }));
   expect(pasteInBox({ ...now, from: 0 }, true, text)).toMatchObject({ insert: text, exact: false });
+});
+
+const selectBack = (count: number) => "{Shift-Left}".repeat(count);
+
+test.each([
+  ["[a.org/12](https://a.org/12)", "{Left}9", "[a.org/192](https://a.org/192)"],
+  ["[a.org/12](http://www.a.org/12)", "⌫34, ok", "[a.org/134](http://www.a.org/134), ok"],
+  ["[a.org](https://a.org/)", "⌫⌫⌫net", "[a.net](https://a.net)"],
+  ["[a.org](https://a.org/)", "⌫⌫⌫", "a."],
+  ["Join<https://a.org/12>", "{Left}9", "Join<https://a.org/192>"],
+  ["[a.md](https://a.org/a.md)", "⌫⌫txt", "[a.txt](https://a.org/a.md)"],
+  ["the [dcos](https://a.org)", `${selectBack(4)}docs. Go`, "the [docs](https://a.org). Go"],
+  ["[dcos](https://a.org)", `${selectBack(3)}ocs`, "[docs](https://a.org)"],
+  ["[doca](https://a.org)", "⌫s now", "[docs](https://a.org) now"],
+  ["[xo](https://a.org)", "{Left}⌫g", "[go](https://a.org)"],
+  ["[a b](https://a.org)", `${selectBack(3)}my plan is`, "[my plan](https://a.org) is"],
+  ["[a](https://a.org)", `${selectBack(1)}https://b.org`, "https://b.org"],
+  ["[a](https://a.org)", " ⌫b", "[a](https://a.org)b"],
+  ["[a](https://a.org)", "⌫b", "b"],
+  ["[a](https://a.org)", "{Mod-a}b", "b"],
+  ["[a.org/12](https://a.org/12)", "{Left}9{Mod-z}", "[a.org/12](https://a.org/12)"],
+])("the link in %j, corrected with %j, is %j", (body, keys, corrected) => {
+  expect(parse(new Typist({ body }).type(keys).message)).toEqual(parse({ body: corrected }));
+});
+
+test.each([
+  ["", "Code: *a9X*", "⌫!", "Code: \\*a9X\\*!"],
+  ["", "@ann *a* b", "{Mod-z}", "@ann \\*a\\* b"],
+  ["", "*a*", "{Mod-z}{Mod-z}", ""],
+  ["", "*a*\n", "⌫", "**a**"],
+  ["", "*a* bc", "{Left}⌫", "**a** c"],
+  ["", "ab", "⌫", "a"],
+  ["", "a\tb\nc\td\n", "{Mod-z}", ""],
+  ["", "&lt;\t<b>\n&lt;\t<b>\n", "{Mod-z}", ""],
+  ["", "Code: *a9X*", `${selectBack(3)}{code}`, "Code: `*a9X*`"],
+  ["x ", "**a _b_** ~c~", "{Mod-a}{code}", "`x **a _b_** ~c~`"],
+  ["", "`a`", "{Mod-a}{code}", "a"],
+  ["", "Join<https://a.org/12>", "{Left}9", "Join https://a.org/192"],
+  ["", "`a<https://a.org>`", "", "`a<https://a.org>`"],
+  ["{numberedList}", "a\nb\n\nc", "!", "1. a\n2. b\n3. c!"],
+  ["- [x] LR{Left}", "a\nb", "!", "- [x] La\n- [ ] b!R"],
+  ["- a\n{Tab}", "\nb\nc", "", "- a\n  - b\n  - c"],
+])("%j, a paste of %j and %j give %j", async (before, text, after, body) => {
+  const typist = new Typist().type(before);
+  await typist.paste(text);
+  expect(typist.type(after).message.body).toBe(body);
+});
+
+test("paragraphs of a page and lines of a draft become items of a list", async () => {
+  const typist = new Typist().type("- ");
+  await typist.paste("a\n\nb", "<p>a</p><p><b>b</b></p>");
+  const { selection } = new Typist().type("c\nd{Mod-a}").state;
+  const copied = copySlice(selection.content(), selection.$from);
+  await typist.type("\n").paste(copied, "<div data-pm-slice>");
+  expect(typist.message.body).toBe("- a\n- **b**\n- c\n- d");
+});
+
+test("the first undo gives typed marks back, and the second removes them", () => {
+  const typist = new Typist({ body: "please" }).type(" *now*{Mod-z}");
+  expect(plainTextOf(typist.message)).toBe("please *now*");
+  expect(typist.type("{Mod-z}").state.doc.textContent).not.toContain("now");
+});
+
+test.each([
+  ["addRowAfter", "a\tb\n1\t\nn\t"],
+  ["addColumnAfter", "a\t\tb\n1\tn\t"],
+] as const)("%s moves the cursor to a new cell", (name, cells) => {
+  const typist = new Typist().type("a|b\n-|-\n1");
+  TABLE_COMMANDS[name](typist.state, typist.dispatch);
+  expect(plainTextOf(typist.type("n").message)).toBe(cells);
+});
+
+test.each(["@an hi{Left}{Left}{Left}n", "@ann hi{Mod-a}{code}{code}"])(
+  "after %j, the name becomes a chip when the cursor leaves it",
+  (keys) => {
+    const typist = new Typist().type(keys);
+    expect(typist.chips).toBe(0);
+    typist.change(({ tr, doc }) => tr.setSelection(Selection.atEnd(doc)));
+    expect(typist.chips).toBe(1);
+  },
+);
+
+test.each(["ltr", "rtl"])("on an %s page, a list states the direction that aligns it", (page) => {
+  const doc = toDocument({ body: "1. مرحبا بكم جميعا\n2. API" });
+  expect(decorationsOf(doc, page).find(0, 0)).toMatchObject([{ type: { attrs: { dir: "rtl" } } }]);
 });

@@ -1,6 +1,6 @@
 // The editor in a browser: ProseMirror's view, and the message that its document stands for.
 import { type MessageText, parse, textIn } from "@parley/protocol/text";
-import { closeHistory, redo, undo } from "prosemirror-history";
+import { closeHistory, redo } from "prosemirror-history";
 import type { Node } from "prosemirror-model";
 import {
   AllSelection,
@@ -26,6 +26,7 @@ import { toCommandOrDocument, toCommandOrMessage } from "./slash-commands.ts";
 import { createState } from "./state.ts";
 import { toDocument } from "./to-document.ts";
 import { toMessage } from "./to-message.ts";
+import { undoFormattingFirst } from "./undo-formatting.ts";
 
 export interface EditorOptions {
   readonly onText: (text: MessageText) => void;
@@ -77,8 +78,10 @@ export class Editor {
   run(command: Command): boolean {
     const { view } = this;
     if (view.isDestroyed) return false;
-    const isDone = command(this.readState(), (tr) =>
-      view.dispatch(closeHistory(tr).scrollIntoView()),
+    const isDone = command(
+      this.readState(),
+      (tr) => view.dispatch(closeHistory(tr).scrollIntoView()),
+      view,
     );
     view.dispatch(closeHistory(view.state.tr));
     view.focus();
@@ -199,7 +202,8 @@ export class Editor {
     const { inputType, data } = event;
     if (!event.cancelable) return false;
     // From the browser's menu, or from shaking a phone.
-    if (inputType.startsWith("history")) this.run(inputType === "historyUndo" ? undo : redo);
+    if (inputType.startsWith("history"))
+      this.run(inputType === "historyUndo" ? undoFormattingFirst : redo);
     else if (inputType !== "insertText" || !data) return false;
     else {
       const isNext = this.#beginNextMessage();

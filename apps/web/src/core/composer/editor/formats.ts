@@ -2,11 +2,17 @@
 import { chainCommands, toggleMark, wrapIn } from "prosemirror-commands";
 import type { MarkType, NodeRange, NodeType } from "prosemirror-model";
 import { liftListItem, wrapInList } from "prosemirror-schema-list";
-import { AllSelection, type Command, type EditorState, TextSelection } from "prosemirror-state";
+import {
+  AllSelection,
+  type Command,
+  type EditorState,
+  TextSelection,
+  type Transaction,
+} from "prosemirror-state";
 import { liftTarget } from "prosemirror-transform";
 import { leaveCode } from "./block-rules.ts";
 import { turnCodeIntoLines } from "./keys.ts";
-import { toSourceText } from "./pasted-sources.ts";
+import { restoreSignsAsCode, toSourceText } from "./pasted-sources.ts";
 import { marks, nodes, schema } from "./schema.ts";
 
 interface Format {
@@ -36,6 +42,17 @@ function markFormat(type: MarkType): Format {
       });
       return !isMissing && doc.rangeHasMark(from, to, type);
     },
+  };
+}
+
+function codeFormat(): Format {
+  const { toggle, isActive } = markFormat(marks.code);
+  return {
+    toggle(state, dispatch) {
+      if (!dispatch || isActive(state)) return toggle(state, dispatch);
+      return toggle(state, (tr: Transaction) => dispatch(restoreSignsAsCode(state, tr)));
+    },
+    isActive,
   };
 }
 
@@ -98,7 +115,7 @@ export const FORMATS = {
   bold: markFormat(marks.strong),
   italic: markFormat(marks.em),
   strike: markFormat(marks.del),
-  code: markFormat(marks.code),
+  code: codeFormat(),
   list: listFormat(nodes.ul),
   numberedList: listFormat(nodes.ol),
   quote: {

@@ -3,6 +3,7 @@ import { LIMITS } from "@parley/client/browser";
 import { kindOf, parse, parseInline, type Syntax } from "@parley/protocol/text";
 import { Fragment, type Node, Slice } from "prosemirror-model";
 import { type EditorState, Selection, type Transaction } from "prosemirror-state";
+import { ReplaceStep } from "prosemirror-transform";
 import { bytesOf } from "../../../ui/format.ts";
 import { mapLines, withoutAddressMarks } from "./addresses.ts";
 import { fillCells, isInCell } from "./fill-cells.ts";
@@ -11,6 +12,7 @@ import { pastedSources } from "./pasted-sources.ts";
 import { marks, nodes, schema } from "./schema.ts";
 import { canBeginCommand } from "./slash-commands.ts";
 import { toBlocks, toLines, withLineToGoOn } from "./to-document.ts";
+import { isBlank } from "./to-message.ts";
 
 export function isInCode({ selection: { $from }, storedMarks }: EditorState): boolean {
   return $from.parent.type === nodes.pre || !!marks.code.isInSet(storedMarks ?? $from.marks());
@@ -32,6 +34,10 @@ export function takesTextOnly(state: EditorState): boolean {
   return isInCode(state) || (typeof last === "string" && /(?<![^\s(])`+[^`]*$/.test(last));
 }
 
+export function insertLiteralText({ tr }: EditorState, text: string): Transaction {
+  return insertBlocks(tr, toLines([text]));
+}
+
 /** It follows the rules for typed text. */
 export function insertPlainText(state: EditorState, given: string): Transaction {
   const text = given.replace(/\r\n?/g, "\n");
@@ -48,7 +54,7 @@ export function insertPlainText(state: EditorState, given: string): Transaction 
     return tr.setNodeMarkup($from.before(), nodes.pre, { language }).insertText(text);
   }
   if (takesTextOnly(state) || isInCommand(state, text) || isTooLong(text) || text.trim() === "")
-    return insertBlocks(tr, toLines([text]));
+    return insertLiteralText(state, text);
   // In the middle of a line, and in a cell, a dash begins no list.
   if ((isOneLine && $from.parentOffset > 0) || isInCell(state.selection))
     return insertBlocks(tr, toLines(parseInline(text)), text);
@@ -75,7 +81,8 @@ export function insertSlice({ tr, selection }: EditorState, slice: Slice): Trans
   const { childCount, firstChild, content } = slice.content;
   const rows = childCount === 1 && firstChild?.type === nodes.table ? firstChild.children : content;
   const areCells = slice.openStart <= 1 && rows[0]?.type === nodes.tr;
-  return areCells && isInCell(selection) ? fillCells(tr, rows) : tr.replaceSelection(slice);
+  if (areCells && isInCell(selection)) return fillCells(tr, rows);
+  return insertAsItems(tr, content) ?? tr.replaceSelection(slice);
 }
 
 /** The spaces and line ends around a text. A tree lacks them, but they keep words apart. */
@@ -104,8 +111,48 @@ function withEdges(blocks: readonly Node[], text: string): Node[] {
   return [...above.flatMap(toLine), ...spaced, ...below.flatMap(toLine)];
 }
 
+/** Mail programs write `Join<https://…>`. Without the brackets, the two would run together. */
+function withSpacedAddresses(line: Node, source: string): Node {
+  const spaced = line.children.flatMap((node, at, all) => {
+    const url: string | undefined = marks.a.isInSet(node.marks)?.attrs.url;
+    const before = all[at - 1]?.text?.at(-1) ?? "";
+    const isJoined =
+      url &&
+      /[^\s(["'“]/.test(before) &&
+      [url, node.text].some((address) => source.includes(`${before}<${address}>`));
+    return isJoined ? [schema.text(" "), node] : [node];
+  });
+  return line.copy(Fragment.from(spaced));
+}
+
+/** In a list, each of several lines becomes an item. Undefined for other blocks or places. */
+function insertAsItems(tr: Transaction, blocks: readonly Node[]): Transaction | undefined {
+  const isInItem = ({ $from }: Selection) =>
+    $from.parent.type === nodes.line && $from.node(-1).type === nodes.li;
+  if (blocks.length < 2 || blocks.some(({ type }) => type !== nodes.line)) return undefined;
+  if (!isInItem(tr.selection) || !isInItem(tr.deleteSelection().selection)) return undefined;
+  const { $from, from } = tr.selection;
+  // An empty line at either end keeps the paste apart from the words around it.
+  const lines = blocks.filter(
+    (line, at) =>
+      !isBlank(line) || at === blocks.length - 1 || (at === 0 && $from.parentOffset > 0),
+  );
+  const isDone = $from.node(-1).attrs.isDone === null ? null : false;
+  const items = new Slice(
+    Fragment.from(lines.map((line) => nodes.li.create({ isDone }, line))),
+    2,
+    2,
+  );
+  tr.step(new ReplaceStep(from, from, items));
+  return tr.setSelection(Selection.near(tr.doc.resolve(from + items.size)));
+}
+
 function insertBlocks(tr: Transaction, converted: readonly Node[], source?: string): Transaction {
-  const given = converted.map((block) => mapLines(block, withoutAddressMarks));
+  const given = converted.map((block) =>
+    mapLines(block, (line) =>
+      withoutAddressMarks(source ? withSpacedAddresses(line, source) : line),
+    ),
+  );
   if (source) tr.setMeta(pastedSources, { source, blocks: Fragment.from(given) });
   const [first] = given;
   if (first === undefined) return tr;
@@ -113,6 +160,7 @@ function insertBlocks(tr: Transaction, converted: readonly Node[], source?: stri
   // Words without formats of their own take those of their surroundings.
   if (given.length === 1 && isLine(first) && first.children.every((one) => one.marks.length === 0))
     return tr.insertText(first.textContent);
+  if (insertAsItems(tr, given)) return tr;
   const blocks = Fragment.from(withLineToGoOn(given));
   const { $from } = tr.deleteSelection().selection;
   if ($from.depth <= 1 && $from.parent.textContent === "") {

@@ -15,13 +15,13 @@ import {
   selectNodeForward,
   splitBlock,
 } from "prosemirror-commands";
-import { redo, undo } from "prosemirror-history";
-import { undoInputRule } from "prosemirror-inputrules";
+import { redo } from "prosemirror-history";
 import { liftListItem, sinkListItem, splitListItem } from "prosemirror-schema-list";
 import { type Command, Selection } from "prosemirror-state";
 import { finishTypedBlock, isFirstLineOf } from "./block-rules.ts";
 import { marks, nodes } from "./schema.ts";
 import { toLines } from "./to-document.ts";
+import { undoFormattingFirst, undoFormattingOnBackspace } from "./undo-formatting.ts";
 
 /** The item after a task is an open task. */
 const splitItem: Command = (state, dispatch) => {
@@ -108,8 +108,8 @@ const deleteForward = chainCommands(
 export const KEYS: Readonly<Record<string, Command>> = {
   Enter: breakLine,
   "Shift-Enter": breakLine,
-  Backspace: chainCommands(undoInputRule, deleteBackward),
-  "Shift-Backspace": chainCommands(undoInputRule, deleteBackward),
+  Backspace: chainCommands(undoFormattingOnBackspace, deleteBackward),
+  "Shift-Backspace": chainCommands(undoFormattingOnBackspace, deleteBackward),
   "Mod-Backspace": deleteBackward,
   "Alt-Backspace": deleteBackward,
   Delete: deleteForward,
@@ -120,7 +120,7 @@ export const KEYS: Readonly<Record<string, Command>> = {
   ArrowDown: addLineAtEdge("down"),
   ArrowRight: leaveCodeMark,
   "Mod-a": selectAll,
-  "Mod-z": undo,
+  "Mod-z": undoFormattingFirst,
   "Mod-y": redo,
   "Shift-Mod-z": redo,
 };

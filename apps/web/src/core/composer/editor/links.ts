@@ -1,4 +1,5 @@
 import { isLinkUrl } from "@parley/protocol/text";
+import type { Node } from "prosemirror-model";
 import { type EditorState, Selection, type Transaction } from "prosemirror-state";
 import { withAddressMarks } from "./addresses.ts";
 import { selectedText } from "./formats.ts";
@@ -10,19 +11,25 @@ export interface Link {
   readonly url: string;
 }
 
-/** The whole link that the selection lies in, or else the selected words. */
-export function selectedLink(state: EditorState): Link & { from: number; to: number } {
-  const { $from, from, to } = selectedText(state);
+/** `start` is the position of the line's first character. */
+export function linksIn(line: Node, start: number): { from: number; to: number; url: string }[] {
   const links: { from: number; to: number; url: string }[] = [];
-  const inline = $from.parent.type === nodes.line ? withAddressMarks($from.parent).children : [];
-  let at = $from.start();
-  for (const node of inline) {
+  let at = start;
+  for (const node of line.children) {
     const url = marks.a.isInSet(node.marks)?.attrs.url;
     const last = links.at(-1);
     if (last?.to === at && last.url === url) last.to += node.nodeSize;
     else if (url) links.push({ from: at, to: at + node.nodeSize, url });
     at += node.nodeSize;
   }
+  return links;
+}
+
+/** The whole link that the selection lies in, or else the selected words. */
+export function selectedLink(state: EditorState): Link & { from: number; to: number } {
+  const { $from, from, to } = selectedText(state);
+  const links =
+    $from.parent.type === nodes.line ? linksIn(withAddressMarks($from.parent), $from.start()) : [];
   const link = links.find((one) => one.from <= from && to <= one.to) ?? { from, to, url: "" };
   return { ...link, text: state.doc.textBetween(link.from, link.to, " ") };
 }

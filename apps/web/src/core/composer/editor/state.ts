@@ -6,10 +6,12 @@ import { keymap } from "prosemirror-keymap";
 import type { Node, ResolvedPos } from "prosemirror-model";
 import { EditorState, Plugin, Selection } from "prosemirror-state";
 import { BLOCK_RULES, joinLists } from "./block-rules.ts";
-import { type FindLabel, updateChips } from "./chips.ts";
+import { type FindLabel, isAtName, updateChips } from "./chips.ts";
+import { editedLink } from "./edited-link.ts";
 import { INLINE_RULES, lastFormatted } from "./inline-rules.ts";
 import { KEYS } from "./keys.ts";
 import { pastedSources } from "./pasted-sources.ts";
+import { lastPaste } from "./undo-formatting.ts";
 
 /** The cursor is at the end. */
 export function createState(doc: Node, findLabel: FindLabel): EditorState {
@@ -20,6 +22,8 @@ export function createState(doc: Node, findLabel: FindLabel): EditorState {
     history(),
     lastFormatted,
     pastedSources,
+    lastPaste,
+    editedLink,
     rules,
     keymap(KEYS),
     matchReaders(findLabel),
@@ -31,9 +35,11 @@ export function createState(doc: Node, findLabel: FindLabel): EditorState {
 function matchReaders(findLabel: FindLabel): Plugin {
   return new Plugin({
     filterTransaction: (tr) => !tr.docChanged || nestingAt(tr.selection.$head) <= DEPTH_MAX,
-    appendTransaction(changes, _, { tr, storedMarks }) {
+    appendTransaction(changes, before, { tr, storedMarks, doc, selection }) {
       // A change beside its word would interrupt an input method.
-      if (!changes.some((one) => one.docChanged && !one.getMeta("composition"))) return null;
+      const finished = changes.filter((one) => !one.getMeta("composition"));
+      const hasMoved = doc === before.doc && selection.empty && !selection.eq(before.selection);
+      if (!finished.some((one) => one.docChanged || (hasMoved && isAtName(before)))) return null;
       joinLists(tr);
       updateChips(tr, findLabel);
       return tr.docChanged ? tr.setStoredMarks(storedMarks) : null;
