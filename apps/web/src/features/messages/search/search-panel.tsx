@@ -1,8 +1,8 @@
-import type { SearchHit } from "@parley/client/browser";
+import { type SearchHit, SINCE_0_5_0 } from "@parley/client/browser";
 import { useLayoutEffect, useRef, useState } from "react";
 import type { Chat } from "../../../chat/chat.ts";
 import { Match } from "../../../core/rooms/matches.tsx";
-import { useChat } from "../../../ui/chat-context.ts";
+import { useChat, useSupport } from "../../../ui/chat-context.ts";
 import { ListPanel } from "../../../ui/list-panel.tsx";
 import { Combobox, Listbox, useListbox } from "../../../ui/listbox.tsx";
 import { type ListPanelProps, showFromPanel } from "../../../ui/open-panel.ts";
@@ -119,12 +119,13 @@ interface OutcomeProps {
 
 /** What stands above the hits. */
 function Outcome({ search: { found, shorter, why, byRelevance }, onText, onOrder }: OutcomeProps) {
+  const canRank = useSupport(SINCE_0_5_0) === "supported";
   return (
     <>
       {found && (
         <div className="search-outcome">
           <Status className="search-count" text={countOf(found)} />
-          {found.hits.length > 1 && (
+          {canRank && found.hits.length > 1 && (
             <div className="row-buttons search-toggles">
               <Button
                 label={t("search.newest")}
