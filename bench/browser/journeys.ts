@@ -43,7 +43,8 @@ async function ready(): Promise<void> {
 }
 
 const cluster = await DevCluster.start(5);
-const browser = await launchChromium();
+// With the optimizing compilers, as people have it. The tests turn them off.
+const browser = await launchChromium(["--js-flags="]);
 try {
   const origin = (id: number) => `http://${cluster.node(id).http}`;
   const ann = await Person.arrive(browser, "ann", origin(1));
