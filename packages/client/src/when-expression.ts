@@ -25,7 +25,7 @@ export interface Expression extends Span {
 }
 
 /** Quotations, code, links, mentions and names of rooms are text, whatever they contain. */
-const LITERAL = /["“„«「][^"“”„«»「」]*["”“»」]|`[^`]*`|https?:\/\/\S+|[@#][\w.-]+/y;
+const LITERAL = /["“„«「][^"“”„«»「」]*["”“»」]|`[^`]*`|https?:\/\/\S+|(?:#|@(?!\d))[\w.-]+/y;
 const GAP = /^[\s,،、，()（）–-]*$/;
 const AT_BOUNDARY = new RegExp(WORD_BOUNDARY, "y");
 /** Twice what a reminder may have, so that a pasted page costs no time. */

@@ -57,7 +57,22 @@ const EXAMPLES = {
     1h ask @april in #daily: https://a.org/4/5 → 12-31 13:17 | ask @april in #daily: https://a.org/4/5
     tomorrow #12 → 01-01 09:00 | #12
     2020-01-01 Too late → past
-    water the fern → unknown`,
+    water the fern → unknown
+    tomorrow call Bob around 3 → asks: around 3
+    tomorrow call Bob @3pm → asks: @3pm
+    tomorrow call Bob after lunch → asks: after lunch
+    at 10am pay rent by the 1st → asks: by the 1st
+    in an hour and a half tea → asks: an hour and a half
+    tonight at 1 bins → asks: tonight at 1
+    tonight at 8 bins → 12-31 20:00 | bins
+    tomorrow at midnight deploy → asks: tomorrow at midnight
+    friday Jan 12 at 9 talk → asks: friday Jan 12 at 9
+    tuesday Jan 12 at 9 talk → 01-12 09:00 | talk
+    monday 9am London time sync → asks: monday 9am London time
+    every monday at 9am PT sync → asks: every monday at 9am PT
+    every monday-friday at 9 run → asks: every monday-friday at 9
+    pills twice daily → asks: twice daily
+    20m tea time → 12-31 12:37 | tea time`,
   de: `
     morgen um halb 8 Zug → 01-01 07:30 | Zug
     morgen um halb drei Zug → 01-01 02:30 or 01-01 14:30 | Zug
@@ -75,7 +90,9 @@ const EXAMPLES = {
     Montag, 12.1. Termin → asks: Montag, 12.1.
     jeden zweiten Montag Bericht → asks: jeden zweiten Montag
     morgen viertel nach 8 Zug → asks: morgen viertel nach 8
-    15:00 Tee nächste Woche → asks: nächste Woche`,
+    15:00 Tee nächste Woche → asks: nächste Woche
+    morgen zehn vor acht Zug → asks: morgen zehn vor
+    um 10 Uhr 2. Mahnung → asks: um 10 Uhr 2.`,
   es: `
     pasado mañana llamar a Ana → 01-02 09:00 | llamar a Ana
     mañana a las 8 de la tarde cena → 01-01 20:00 | cena
@@ -85,7 +102,8 @@ const EXAMPLES = {
     en 10 minutos té → 12-31 12:27 | té
     cada lunes a las 9 informe → weekly 1 09:00 | informe
     mañana a las 2 de la noche té → asks: mañana a las 2 de la noche
-    a las 8 menos cuarto té → asks: a las 8 menos cuarto`,
+    a las 8 menos cuarto té → asks: a las 8 menos cuarto
+    mañana a las 9 y diez té → asks: mañana a las 9 y diez`,
   fr: `
     15h appeler Anne → 12-31 15:00 or 01-01 03:17 | appeler Anne
     à 15h appeler Anne → 12-31 15:00 | appeler Anne
@@ -94,7 +112,8 @@ const EXAMPLES = {
     dans 10 minutes appeler mon père → 12-31 12:27 | appeler mon père
     tous les lundis à 9h rapport → weekly 1 09:00 | rapport
     in 8h thé → 12-31 20:17 | thé
-    demain soir thé → asks: demain soir`,
+    demain soir thé → asks: demain soir
+    à dix-sept heures thé → asks: à dix-sept heures`,
   "pt-BR": `
     depois de amanhã ligar → 01-02 09:00 | ligar
     amanhã às 15h ligar → 01-01 15:00 | ligar
@@ -102,7 +121,8 @@ const EXAMPLES = {
     em 1h30 chá → asks: em 1h30
     na sexta-feira ao meio-dia chá → 01-01 12:00 | chá
     toda segunda às 9h relatório → weekly 1 09:00 | relatório
-    15:00 chá semana que vem → asks: semana que vem`,
+    15:00 chá semana que vem → asks: semana que vem
+    amanhã às 14hrs ligar → 01-01 14:00 | ligar`,
   pl: `
     15:00 jutro zadzwonić → 01-01 15:00 | zadzwonić
     w środę o 8 wieczorem kino → 01-06 20:00 | kino
@@ -110,13 +130,15 @@ const EXAMPLES = {
     za 10 minut herbata → 12-31 12:27 | herbata
     za godzinę herbata → 12-31 13:17 | herbata
     co poniedziałek o 9 raport → weekly 1 09:00 | raport
-    w przyszły piątek kino → asks: w przyszły piątek`,
+    w przyszły piątek kino → asks: w przyszły piątek
+    jutro godz. 15 kino → asks: jutro godz. 15`,
   ar: `
     غدًا الساعة ٣ مساءً اجتماع → 01-01 15:00 | اجتماع
     بعد غد اجتماع → 01-02 09:00 | اجتماع
     بعد 10 دقائق شاي → 12-31 12:27 | شاي
     كل يوم الساعة 9 تقرير → daily 09:00 | تقرير
-    غدا الساعة 8 إلا ربع شاي → asks: غدا الساعة 8 إلا ربع`,
+    غدا الساعة 8 إلا ربع شاي → asks: غدا الساعة 8 إلا ربع
+    بعد ساعة ونص شاي → asks: بعد ساعة ونص`,
   ja: `
     30分後 お茶 → 12-31 12:47 | お茶
     明日の15時に資料を送る → 01-01 15:00 | 資料を送る
@@ -124,7 +146,8 @@ const EXAMPLES = {
     １５：００　明日　会議 → 01-01 15:00 | 会議
     4月3日午後3時半に日報 → 04-03 15:30 | 日報
     毎週月曜9時 会議 → weekly 1 09:00 | 会議
-    来週の月曜 会議 → asks: 来週の月曜`,
+    来週の月曜 会議 → asks: 来週の月曜
+    3日以内に返信 → asks: 3日以内に`,
   "zh-Hans": `
     明天下午 开会 → asks: 明天下午
     明天下午三点开会 → 01-01 15:00 | 开会
@@ -132,7 +155,8 @@ const EXAMPLES = {
     10分钟后喝茶 → 12-31 12:27 | 喝茶
     每周一9点开会 → weekly 1 09:00 | 开会
     每月31号交房租 → monthly 31 09:00 | 交房租
-    下周一9点开会 → asks: 下周一9点`,
+    下周一9点开会 → asks: 下周一9点
+    明天八点零五开会 → asks: 明天八点零五`,
 };
 
 describe.each(Object.entries(EXAMPLES))("in %s", (language, examples) => {
@@ -226,6 +250,9 @@ test.each([
   ["me to call Ann day after tomorrow", "01-02 09:00"],
   ["me to send the report every friday at 4pm", "unknown"],
   ["plan for monday at 4pm", "12-31 16:00"],
+  ["me to move the meeting to friday at 4pm", "12-31 16:00"],
+  ["me to plan monday on friday", "01-01 09:00"],
+  ["me tomorrow to plan friday at 4pm", "01-01 16:00"],
   ["1h read the daily report", "12-31 13:17"],
   ["friday prepare monday's talk at 4pm", "01-01 16:00"],
   ["10am daily at 4pm", "01-01 10:00"],

@@ -1,6 +1,7 @@
 // Splits a sentence into its time and its text. A reading counts only if it leaves no word in the
 // text that names a day, a time or a repeat.
 import type { Repeat } from "@parley/protocol";
+import { localDate } from "./platform.ts";
 import { leadingWhen, surroundingWhen } from "./when-english.ts";
 import { type Expression, findExpressions, type Span, type Word } from "./when-expression.ts";
 import type { When } from "./when-fixed.ts";
@@ -26,6 +27,7 @@ type Reading = Omit<TypedReminder, "target">;
 
 const UNKNOWN: When = { kind: "unknown" };
 const TARGET = /^(?:(?<me>@?me)|(?<room>@room)|@[^\s']+|#(?!\d+\b)\S+)(?:\s+|$)/i;
+const ENDS_WITH_PREPOSITION = /\b(?:to|for|about|from|since)\s+$/i;
 const QUOTED = /^["“„«「]([^"“”„«»「」]*)["”“»」]$/;
 
 const overlap = (one: Span, other: Span): boolean => one.start < other.end && other.start < one.end;
@@ -66,16 +68,34 @@ export function readScheduledMessage(typed: string, nowMs: number): TimedText {
 export function reminderOf(typed: string, nowMs: number): { when: When; rest: string } {
   const sentence = typed.trim().replace(/^me\s+/i, "");
   const { when, start, end } = surroundingWhen(sentence, nowMs);
-  const last = findExpressions(sentence, "en").find((one) => one.end > end);
-  // In "pay 3 April at 10am" the day belongs to the time, unlike in "plan for Friday at 10am".
-  const hasLostDay =
-    last !== undefined &&
-    last.words[0]?.kind !== "preposition" &&
-    last.words.some((word) => namesDay(word) && overlap(word, { start, end }));
-  if (!hasLostDay) return { when, rest: withoutTo(sentence.slice(start, end)) };
+  if (!hasLostDay(sentence, { start, end }))
+    return { when, rest: withoutTo(sentence.slice(start, end)) };
   const whole = readSentence(sentence, nowMs, "en");
   if (whole.repeat) return { when: UNKNOWN, rest: withoutTo(sentence) };
   return { when: whole.when, rest: withoutTo(whole.text) };
+}
+
+/** In "pay 3 April at 10am" the day belongs to the time, unlike in "plan for Friday at 10am". */
+function hasLostDay(sentence: string, text: Span): boolean {
+  const expressions = findExpressions(sentence, "en");
+  const closing = expressions.find(({ end }) => end > text.end)?.words ?? [];
+  const lost = closing.find((word) => namesDay(word) && overlap(word, text));
+  if (lost === undefined || closing[0]?.kind === "preposition") return false;
+  if (ENDS_WITH_PREPOSITION.test(sentence.slice(0, lost.start))) return false;
+  // In "plan Monday on Friday" the time has a day of its own.
+  const days = expressions.flatMap(({ words }) => words).filter(namesDay);
+  return lost.fields.frequency !== undefined || days.every((word) => overlap(word, text));
+}
+
+/** `whenOf` takes "tonight at 1" for 13:00, and ignores a weekday that contradicts its date. */
+function isDoubtful(sentence: string, { start, end, words }: Expression, atMs: number): boolean {
+  const typed = sentence.slice(start, end);
+  const date = localDate(atMs);
+  if (/midnight/i.test(typed)) return words.some(namesDay);
+  if (/night/i.test(typed) && date.getHours() < 17) return true;
+  const weekday = words.find(({ fields }) => fields.weekday)?.fields.weekday;
+  const hasDate = words.some(({ fields }) => fields.day);
+  return hasDate && weekday !== undefined && weekday % 7 !== date.getDay();
 }
 
 function namesDay({ fields }: Word): boolean {
@@ -102,6 +122,10 @@ function readSentence(sentence: string, nowMs: number, language: string): Readin
     const reading = own ?? readExpression(sentence, nowMs, "en", language);
     return reading ?? { when: UNKNOWN, text: sentence, unread: listUnread(sentence, left, nowMs) };
   }
+  const doubtful = findExpressions(sentence, "en")
+    .filter((one) => when.kind === "at" && isDoubtful(sentence, one, when.atMs))
+    .map(({ start, end }) => sentence.slice(start, end));
+  if (doubtful.length > 0) return { when: UNKNOWN, text: sentence, unread: doubtful };
   const english = { when, text: sentence.slice(span.start, span.end), unread: [] };
   if (own?.when.kind !== "at") return english;
   if (when.kind !== "at") return own;

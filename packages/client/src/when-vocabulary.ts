@@ -45,9 +45,11 @@ export const WORD_BOUNDARY = `(?:(?<!${LETTER})|(?!${LETTER}))`;
 
 const IN_ALL_LANGUAGES = {
   read: "(?<hour>[0-9]{1,2}):{minute}, {year}-{monthNumber}-{day}, {weekday}",
-  unread: `{fullMonth}, {count}${WORD_BOUNDARY} ?{unit}, [0-9]{1,2}/[0-9]{1,2}(/[0-9]{2,4})?`,
+  unread: `{fullMonth}, {count}${WORD_BOUNDARY} ?{unit}, [0-9]{1,2}/[0-9]{1,2}(/[0-9]{2,4})?,
+    (?<![0-9][.]){digits}[.]{digits}[.](?![0-9]), [a-z]+/{city}`,
   qualifiers: `{short}, [0-9]{1,2}([.:-][0-9]{1,4}){0,2}, [012]?[0-9][03]0, 20[0-9]{2}, p[.]?m,
-    [+-][0-9]{2}:?[0-9]{2}, utc, gmt, [cemp][ds]t, ces?t, mes?z, [bijk]st, brt`,
+    [+-][0-9]{2}:?[0-9]{2}, utc, gmt, [cemp][ds]t, ces?t, mes?z, [bijk]st, brt, ae[ds]t, eest, msk, sgt,
+    (?<={weekday}s? ?)[–-](?= ?{weekday})`,
 };
 
 /** Without accents and Arabic vowel signs, and with ASCII digits. It keeps the case. */
@@ -96,10 +98,15 @@ function namesIn(language: string, forms: TimeForms): Names {
     short: dateParts("weekday", { weekday: "short" }).filter((name) => name.length > 1),
     month: merged(fullMonth, dateParts("month", { month: "short" })),
     fullMonth,
+    qualifier: toList(forms.qualifiers).filter((form) => !form.includes("{")),
+    city: Intl.supportedValuesOf("timeZone").map((zone) =>
+      zone.replace(/.*\//, "").toLowerCase().replaceAll("_", "[_ ]"),
+    ),
   };
 }
 
 const DIGITS: Readonly<Record<string, string>> = {
+  digits: "[0-9]{1,2}",
   hour: "[0-9]{1,2}",
   minute: "[0-9]{2}",
   day: "[0-9]{1,2}",

@@ -5,6 +5,7 @@ test.for([
   ["in 10 minutes to call Tom", { text: "call Tom", hasTimeInText: false }],
   ["1h|read|the|daily|report", { text: "read the daily report", hasTimeInText: true }],
   ["1h|read the daily report", { text: "read the daily report", hasTimeInText: false }],
+  ["monday|at|midnight|deploy", { text: "deploy", hasTimeInText: false }],
   ["4pm|every|friday|pay", { text: "every friday pay", hasTimeInText: true }],
   ["me|to|pay|3|April|at|10am", { text: "pay", hasTimeInText: false }],
   ["me|to|pay|every|friday|at|4pm", { text: "pay", repeat: { daysOfWeek: [5], minute: 960 } }],

@@ -21,10 +21,13 @@ export function readReminderArguments(
   nowMs: number,
 ): ReminderArguments {
   const { when, rest: text } = splitArguments(first, words, nowMs);
-  const strict = readReminder([first, ...words].join(" "), nowMs);
+  const line = [first, ...words].join(" ");
+  const strict = readReminder(line, nowMs);
   if (when.kind === "unknown" && strict.target === "me") return strict;
+  const time = line.replace(text, "");
   const differs =
-    strict.unread.length > 0 || (strict.needsConfirmation === true && strict.text !== text);
+    strict.unread.some((part) => !time.includes(part)) ||
+    (strict.needsConfirmation === true && strict.text !== text);
   return { when, text, unread: [], hasTimeInText: differs && !words.some(isQuoted) };
 }
 
