@@ -118,6 +118,7 @@ export class Chat {
       },
     });
     this.#parts = {
+      isPlain: options.isPlain,
       client: this.client,
       tls: signIn.tls,
       out: this.#out,

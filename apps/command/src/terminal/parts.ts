@@ -9,6 +9,8 @@ import type { Output } from "./output.ts";
 import type { RoomBook } from "./room-book.ts";
 
 export interface ChatParts {
+  /** Input or output is a pipe. */
+  readonly isPlain: boolean;
   readonly client: ParleyClient;
   /** Undefined if the servers speak plain text. */
   readonly tls: TlsOptions | undefined;

@@ -78,7 +78,8 @@ export function certainDueOf(when: When): Due {
   const moment = momentOf(when);
   const { atMs, otherAtMs } = moment;
   if (otherAtMs !== undefined) {
-    const question = `Do you mean ${clockTime(atMs)} or ${clockTime(otherAtMs)}? Please ${remedy(moment)}.`;
+    const advice = moment.isZoneAmbiguous ? `Please ${remedy(moment)}.` : "Add am or pm.";
+    const question = `Do you mean ${clockTime(atMs)} or ${clockTime(otherAtMs)}? ${advice}`;
     throw new ParleyError("INVALID_ARGUMENT", question);
   }
   return { dueAtMs: atMs, said: `${dayName(atMs)}, ${clockTime(atMs)}${repeatRemark(moment)}` };

@@ -1,5 +1,10 @@
 import { expect, test } from "vitest";
-import { hasTimeAndText, readReminderArguments } from "./reminder-arguments.ts";
+import {
+  hasTimeAndText,
+  readPipedMessage,
+  readPipedReminder,
+  readReminderArguments,
+} from "./reminder-arguments.ts";
 
 test.for([
   ["in 10 minutes to call Tom", { text: "call Tom", hasTimeInText: false }],
@@ -17,4 +22,12 @@ test.for([
 
 test("one argument is enough only with both a time and a text", () => {
   expect(["1h tea", "1h 30m", "green tea"].filter(hasTimeAndText)).toEqual(["1h tea"]);
+});
+
+test("a piped line keeps its text, and stays private", () => {
+  const nowMs = Date.parse("2027-01-01");
+  expect(readPipedReminder("1h read the daily report", nowMs).text).toBe("read the daily report");
+  expect(readPipedReminder("@room pay at 4pm", nowMs).target).toBe("me");
+  expect(readPipedReminder("every friday pay", nowMs).repeat?.daysOfWeek).toEqual([5]);
+  expect(readPipedMessage("9:00 Daily report", nowMs).text).toBe("Daily report");
 });

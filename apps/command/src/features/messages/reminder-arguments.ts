@@ -1,8 +1,9 @@
-// Finds the time and the text in the arguments of `parley remind`.
+// Finds the time and the text in the arguments of `parley remind`, and in the chat's piped lines.
 import {
   leadingWhen,
   readReminder,
   reminderOf,
+  type TimedText,
   type TypedReminder,
   type When,
 } from "@parley/client/when";
@@ -49,4 +50,16 @@ function splitArguments(
 export function hasTimeAndText(sentence: string): boolean {
   const { when, text, unread } = readReminder(sentence, Date.now());
   return unread.length > 0 || (when.kind !== "unknown" && text !== "");
+}
+
+/** A script that pipes /remind into the chat can't be asked either. */
+export function readPipedReminder(line: string, nowMs: number): TypedReminder {
+  const { when, rest: text } = reminderOf(line, nowMs);
+  if (when.kind === "unknown") return readReminder(line, nowMs);
+  return { when, text, unread: [], target: "me" };
+}
+
+export function readPipedMessage(line: string, nowMs: number): TimedText {
+  const { when, rest: text } = leadingWhen(line, nowMs);
+  return { when, text, unread: [] };
 }

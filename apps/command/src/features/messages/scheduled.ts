@@ -27,7 +27,12 @@ import {
 import { printLines } from "../../text/lines.ts";
 import { describeRepeat, EVERY_HELP, parseEvery, type RepeatDays } from "../../text/repeat.ts";
 import { titlesOf } from "../../text/rooms.ts";
-import { hasTimeAndText, readReminderArguments } from "./reminder-arguments.ts";
+import {
+  hasTimeAndText,
+  readPipedMessage,
+  readPipedReminder,
+  readReminderArguments,
+} from "./reminder-arguments.ts";
 
 const WHEN = argument("<when>", WHEN_HELP);
 const ID = argument("<id>", "its number in `parley scheduled list`", fromOne);
@@ -164,8 +169,9 @@ export const slashCommands = [
   slash(
     "/remind [@room] WHEN TEXT|#N",
     "set a reminder: /remind 20m tea, /remind tomorrow #12, /remind every friday report",
-    async ({ client, open, out }, args) => {
-      const typed = readReminder(args.all || args.fail(), serverTime(client));
+    async ({ client, open, out, isPlain }, args) => {
+      const read = isPlain ? readPipedReminder : readReminder;
+      const typed = read(args.all || args.fail(), serverTime(client));
       const { target, repeat } = typed;
       if (target === "other") args.fail("You can remind only yourself or the open room. ");
       checkUnderstood(typed);
@@ -187,8 +193,9 @@ export const slashCommands = [
   slash(
     "/schedule WHEN TEXT",
     "send a message later: /schedule monday 9:00 Good morning",
-    async ({ client, open, out }, args) => {
-      const typed = readScheduledMessage(args.all || args.fail(), serverTime(client));
+    async ({ client, open, out, isPlain }, args) => {
+      const read = isPlain ? readPipedMessage : readScheduledMessage;
+      const typed = read(args.all || args.fail(), serverTime(client));
       checkUnderstood(typed);
       const { dueAtMs, said } = certainDueOf(typed.when);
       await open.call("scheduleMessage", { dueAtMs, body: typed.text || args.fail() });
