@@ -2,8 +2,10 @@
 import { type Room, unreadOf } from "@parley/client/browser";
 import type { Chat } from "../../chat/chat.ts";
 import { heldMarksOf } from "../../chat/held-marks.ts";
+import { listedOf } from "../../chat/seen.ts";
 import { roomName } from "../../ui/format.ts";
-import { toast } from "../../ui/toast.tsx";
+import { toast, toastProblem } from "../../ui/toast.tsx";
+import { itemsNeedingMarks } from "./inbox-marks.ts";
 import { t } from "./texts.ts";
 
 const LEAVING = ["pagehide", "visibilitychange"];
@@ -13,9 +15,17 @@ export function markAsRead(chat: Chat, room: Room): void {
 }
 
 export function markAllAsRead(chat: Chat, rooms: readonly Room[]): void {
+  const { inbox } = listedOf(chat);
+  const items = itemsNeedingMarks(inbox?.getSnapshot().unread ?? []);
+  // Unlike a read position, these marks can be taken back, so they are sent at once.
+  Promise.all(items.map((item) => inbox?.markRead(item))).catch(toastProblem);
+  const onUndo = () => {
+    Promise.all(items.map((item) => inbox?.markUnread(item))).catch(toastProblem);
+  };
   const unread = rooms.filter((room) => unreadOf(room).unread > 0 || room.markedSeq > 0);
-  if (unread.length === 0) toast({ text: t("sidebar.allRead") });
-  else withUndo(chat, unread, t("sidebar.markedAllRead", { count: unread.length }));
+  const count = new Set([...unread.map(({ id }) => id), ...items.map(({ roomId }) => roomId)]).size;
+  if (count === 0) toast({ text: t("sidebar.allRead") });
+  else withUndo(chat, unread, t("sidebar.markedAllRead", { count }), { onUndo });
 }
 
 /** Returns how to undo it while the toast shows. */
@@ -23,12 +33,16 @@ export function withUndo(
   chat: Chat,
   rooms: readonly Room[],
   text: string,
-  onEnd?: () => void,
+  { onUndo, onEnd }: { readonly onUndo?: () => void; readonly onEnd?: () => void } = {},
 ): () => void {
-  const { undo, send } = heldMarksOf(chat).hold(rooms);
+  const held = heldMarksOf(chat).hold(rooms);
+  const undo = () => {
+    held.undo();
+    onUndo?.();
+  };
   const onGone = () => {
     for (const kind of LEAVING) removeEventListener(kind, dismiss);
-    send();
+    held.send();
     onEnd?.();
   };
   const dismiss = toast({ text, action: { label: t("app.undo"), run: undo }, onGone });

@@ -1,6 +1,7 @@
 // What an event means for a loaded inbox. The servers make the list, so most only outdate it.
 import {
   type ActivityItem,
+  ActivityKind,
   type Event,
   hasKeyword,
   type Message,
@@ -31,8 +32,13 @@ export function outdatesInbox({ event }: Event, loaded: Loaded): boolean {
       const message = event.value;
       // Somebody may have reacted to it.
       if (message.authorId === loaded.accountId) return true;
-      if (isEditedOrDeleted(message) && isAddressed(message, loaded)) return true;
-      return lists((item) => hasMessage(item, message));
+      const hasIt = (item: ActivityItem) => hasMessage(item, message);
+      if (message.deleted) return isAddressed(message, loaded) || lists(hasIt);
+      if (items.some(hasIt)) return true;
+      // Otherwise only a keyword can come or go. Reactions to an `@room` must not make all ask.
+      if (message.version === 0) return false;
+      if (hasKeyword(message, loaded.pages.keywords)) return true;
+      return unread.some((item) => item.kind === ActivityKind.ACTIVITY_KIND_KEYWORD && hasIt(item));
     }
     case "readMarker":
       return lists((item) => item.roomId === event.value.roomId && isUnread(item));

@@ -24,9 +24,8 @@ export function undoClearing(): void {
 export function clearPlace(chat: Chat, room: Room, threadRootSeq: number): void {
   const threads = room.threads.filter((one) => one.threadRootSeq === threadRootSeq);
   const itself = threadRootSeq > 0 && { unreadCount: 0, markedSeq: -1 };
-  const undo = withUndo(chat, [{ ...room, ...itself, threads }], t("inbox.cleared"), () =>
-    undos.delete(undo),
-  );
+  const onEnd = (): void => void undos.delete(undo);
+  const undo = withUndo(chat, [{ ...room, ...itself, threads }], t("inbox.cleared"), { onEnd });
   undos.add(undo);
 }
 
