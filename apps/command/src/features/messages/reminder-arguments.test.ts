@@ -1,10 +1,16 @@
 import { expect, test } from "vitest";
-import { hasTimeAndText, readReminderArguments } from "./reminder-arguments.ts";
+import {
+  hasTimeAndText,
+  readPipedMessage,
+  readPipedReminder,
+  readReminderArguments,
+} from "./reminder-arguments.ts";
 
 test.for([
   ["in 10 minutes to call Tom", { text: "call Tom", hasTimeInText: false }],
   ["1h|read|the|daily|report", { text: "read the daily report", hasTimeInText: true }],
   ["1h|read the daily report", { text: "read the daily report", hasTimeInText: false }],
+  ["monday|at|midnight|deploy", { text: "deploy", hasTimeInText: false }],
   ["4pm|every|friday|pay", { text: "every friday pay", hasTimeInText: true }],
   ["me|to|pay|3|April|at|10am", { text: "pay", hasTimeInText: false }],
   ["me|to|pay|every|friday|at|4pm", { text: "pay", repeat: { daysOfWeek: [5], minute: 960 } }],
@@ -16,4 +22,12 @@ test.for([
 
 test("one argument is enough only with both a time and a text", () => {
   expect(["1h tea", "1h 30m", "green tea"].filter(hasTimeAndText)).toEqual(["1h tea"]);
+});
+
+test("a piped line keeps its text, and stays private", () => {
+  const nowMs = Date.parse("2027-01-01");
+  expect(readPipedReminder("1h read the daily report", nowMs).text).toBe("read the daily report");
+  expect(readPipedReminder("@room pay at 4pm", nowMs).target).toBe("me");
+  expect(readPipedReminder("every friday pay", nowMs).repeat?.daysOfWeek).toEqual([5]);
+  expect(readPipedMessage("9:00 Daily report", nowMs).text).toBe("Daily report");
 });
