@@ -34,8 +34,8 @@ import {
 } from "./file-store.ts";
 import { texts } from "./texts.ts";
 
-/** 2 MiB for each commit's time. They fit into one share of `Writes`, so none waits there. */
-export const CHUNKS_AT_ONCE = 32;
+/** 1 MiB for each commit's time. Twice as much can double the time of the slowest sends. */
+export const CHUNKS_AT_ONCE = 16;
 
 /** Pipelining hides the round trip. */
 const PACE = {
