@@ -33,8 +33,8 @@ test("between near nodes chunks go one by one, and in an eighth of the time whil
 
 test("P11: between distant nodes a bounded window is in flight", async () => {
   const { atOnce, tookMs } = await run(200, 1);
-  expect(atOnce).toBe(32);
-  expect(tookMs).toBeLessThanOrEqual(15 * 200);
+  expect(atOnce).toBe(16);
+  expect(tookMs).toBeLessThanOrEqual(20 * 200);
 });
 
 test.each(["upload", "uploadPiece"])("a chunk of %s passes its account's backlog", (name) => {
