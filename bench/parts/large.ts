@@ -35,8 +35,8 @@ const REQUESTS: Readonly<Record<string, Request>> = {
   "a send": ({ owner, room }, turn) => owner.send(room.id, inTurn(TEXTS, turn)),
   "a page of history, anywhere in the largest room": ({ owner, room }) =>
     owner.call("history", { roomId: room.id, beforeSeq: Math.ceil(random() * room.lastSeq) }),
-  "the inbox, in 500 rooms": ({ owner }) => owner.call("listActivity", {}),
-  "the inbox, in 5 small rooms": ({ loner }) => loner.call("listActivity", {}),
+  "the inbox, in 500 rooms": ({ owner }) => owner.call("listInbox", { pageSize: 50 }),
+  "the inbox, in 5 small rooms": ({ loner }) => loner.call("listInbox", { pageSize: 50 }),
   "a common word, in 500 rooms": ({ owner }, turn) => owner.search({ query: common(turn) }),
   "a rare word, in 500 rooms": ({ owner }, turn) => owner.search({ query: rare(turn) }),
   "a word of the oldest message alone": ({ owner }) => owner.search({ query: OLDEST_WORD }),

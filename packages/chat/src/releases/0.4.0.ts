@@ -19,6 +19,8 @@ export const letsEventsExceedScopes = isOf040;
 export const letsBotsModerate = isOf040;
 /** A quote within a thread was not noted for the author whom it quotes. */
 export const ignoresQuotesInThreads = isOf040;
+/** A new follow did not note which replies its read position had skipped. */
+export const forgetsSkippedReplies = isOf040;
 /** Undoing an import left the topic and the settings that it had given to an existing room. */
 export const undoLeavesSettings = isOf040;
 /** Imports and their corrections ignored bots' holders, deactivations, ids and legal holds. */

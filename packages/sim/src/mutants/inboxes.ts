@@ -53,6 +53,19 @@ export const INBOX_MUTANTS: readonly Mutant[] = [
     ...IN_INBOXES,
   },
   {
+    name: "following-reads-rows",
+    what: "a thread's unseen rows count as read once the person comes to follow it",
+    edits: [
+      {
+        file: "packages/chat/src/features/notifications/inbox-mentions.ts",
+        search: 'if (state !== "unfollowed") return state;',
+        replacement: `if (state !== "unfollowed") return state;
+          if (followRow(rows, member, threadRootSeq)?.following) return "read";`,
+      },
+    ],
+    ...IN_INBOXES,
+  },
+  {
     name: "caught-up-while-loading",
     what: "the inbox says that all is read while its list is still on the way",
     edits: [{ file: INBOX, search: "if (isLoading || ", replacement: "if (" }],

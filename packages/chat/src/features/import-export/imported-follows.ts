@@ -14,6 +14,7 @@ export function followAsRead(
   threadRootSeq: number,
 ): boolean {
   if (followRow(context.state, member, threadRootSeq) !== undefined) return false;
-  changeFollow(context, room, member, { threadRootSeq, following: true, readSeq: room.lastSeq });
+  const follow = { threadRootSeq, following: true, readSeq: room.lastSeq, skipped: "" };
+  changeFollow(context, room, member, follow);
   return true;
 }

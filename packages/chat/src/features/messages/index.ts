@@ -37,6 +37,7 @@ export {
 } from "./scheduled-store.ts";
 export { recentWith } from "./search.ts";
 export { checkMarkedSeqs, seenBy, setSeen } from "./seen.ts";
+export { isSkipped } from "./skipped-replies.ts";
 export {
   activeFollow,
   changeFollow,

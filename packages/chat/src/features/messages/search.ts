@@ -206,19 +206,23 @@ function narrowed(search: Search, [fromId, endId]: IdRange): Search {
   };
 }
 
-/** The newest messages since a date that have these words in a row. */
+/**
+ * The newest messages since a date that have these words in a row. `isIncomplete`: the search
+ * reached the limit of its work first, as it may while the index is rebuilt.
+ */
 export function recentWith(
   context: ReadContext,
   text: string,
   { rooms, sinceMs }: Pick<Search, "rooms"> & Pick<SearchQuery, "sinceMs">,
   size: number,
-): Message[] {
+): { messages: Message[]; isIncomplete: boolean } {
   const query = phraseSearch(text, sinceMs);
-  if (query === undefined) return [];
+  if (query === undefined) return { messages: [], isIncomplete: false };
   const ids = { fromId: firstSince(context, sinceMs), beforeId: context.revision + 1 };
   const scope = { rooms, tags: [visibleIn(rooms)], authorIds: [], notBy: [], hasFileNames: false };
-  const { hits } = findPage(context, { query, ...scope, ...ids }, size);
-  return hits.flatMap(({ message }) => message ?? []);
+  const { hits, nextBeforeId } = findPage(context, { query, ...scope, ...ids }, size);
+  const messages = hits.flatMap(({ message }) => message ?? []);
+  return { messages, isIncomplete: nextBeforeId > 0 && hits.length < size };
 }
 
 function noteOf({ note }: SearchQuery): SearchNote | undefined {

@@ -15,11 +15,13 @@ import { NO_BYTES } from "../../bytes.ts";
 import { checkRoomAndSeq, ensure } from "../../checks.ts";
 import type { Feature } from "../../feature.ts";
 import { erasedWithAccount } from "../../feature.ts";
+import { notSweptWithRoom } from "../../life-cycle.ts";
 import { read, write } from "../../operation.ts";
 import { VERSIONS_0_1_0 } from "../../releases/0.1.0.ts";
 import { closesExpiredThreads } from "../../releases/0.3.0.ts";
+import { forgetsSkippedReplies } from "../../releases/0.4.0.ts";
 import { type Query, scalar } from "../../sql/database.ts";
-import { bool, int, Table } from "../../sql/table.ts";
+import { bool, int, Table, text } from "../../sql/table.ts";
 import {
   historyFloor,
   type Membership,
@@ -43,6 +45,7 @@ import {
 import { type Counts, NOTHING_UNREAD } from "../../state/views.ts";
 import { STATE_VERSION_0_3_0 } from "../../state-version.ts";
 import { retentionOf } from "../shared/retention-store.ts";
+import { skippedAfterJump } from "./skipped-replies.ts";
 import { unreadInThread } from "./unread-counts.ts";
 
 /** A row older than the member's latest join is ignored, so leaving need not delete it. */
@@ -57,7 +60,10 @@ export const FOLLOWS = new Table("follows", {
     following: bool,
     readSeq: int,
     changedRevision: int,
+    /** The replies up to `readSeq` that it has jumped over (`skipped-replies.ts`). */
+    skipped: text,
   },
+  addedFrom: "skipped",
   indexes: {
     follows_changed: "(account_id, changed_revision, room_id, thread_root_seq)",
     follows_live: "(account_id, room_id, thread_root_seq) WHERE following = 1",
@@ -96,7 +102,7 @@ const OLDEST_FOLLOW = FOLLOWS.where(
 );
 const ALL_FOLLOWED = followsWhere("f.following = 1 ORDER BY f.room_id, f.thread_root_seq");
 
-/** Existing replies count as read. */
+/** Existing replies count as read, except those that are items of the inbox. */
 const followThread = write("followThread", {
   since: VERSIONS_0_1_0.followThread,
   check: checkRoomAndSeq,
@@ -114,8 +120,8 @@ const followThread = write("followThread", {
       // The root's author can opt out before the first reply.
       const wouldFollow = place === undefined && root.authorId === account.id;
       if (place?.following === true || wouldFollow) {
-        const readSeq = place?.readSeq ?? 0;
-        changeFollow(context, room, member, { threadRootSeq: seq, following: false, readSeq });
+        const before = place ?? FOLLOWS.blank;
+        changeFollow(context, room, member, { ...before, threadRootSeq: seq, following: false });
       }
     }
     return { followed: followedView(state, room, account, seq) };
@@ -138,7 +144,10 @@ const markThreadUnread = write("markThreadUnread", {
     const readSeq = seq - 1;
     const before = activeFollow(state, member, threadRootSeq);
     if (before === undefined) startFollowing(context, room, member, threadRootSeq, readSeq);
-    else if (readSeq < before.readSeq) changeFollow(context, room, member, { ...before, readSeq });
+    else if (readSeq < before.readSeq) {
+      const skipped = skippedAfterJump(before.skipped, before.readSeq, readSeq);
+      changeFollow(context, room, member, { ...before, readSeq, skipped });
+    }
     return { followed: followedView(state, room, account, threadRootSeq) };
   },
 });
@@ -304,8 +313,12 @@ function startFollowing(
   readSeq: number,
 ): void {
   const { state } = context;
-  if (activeFollow(state, member, threadRootSeq) !== undefined) return;
-  changeFollow(context, room, member, { threadRootSeq, following: true, readSeq });
+  const before = followRow(state, member, threadRootSeq) ?? FOLLOWS.blank;
+  if (before.following) return;
+  const skipped = forgetsSkippedReplies(state.meta)
+    ? ""
+    : skippedAfterJump(before.skipped, before.readSeq, readSeq);
+  changeFollow(context, room, member, { threadRootSeq, following: true, readSeq, skipped });
   if (state.db.number(FOLLOW_COUNT, member.accountId) > LIMITS.threadsFollowedMax) {
     unfollowOldest(context, member.accountId);
   }
@@ -315,11 +328,11 @@ export function changeFollow(
   context: ApplyContext,
   room: RoomRow,
   member: MemberRow,
-  { threadRootSeq, following, readSeq }: Pick<FollowRow, "threadRootSeq" | "following" | "readSeq">,
+  follow: Pick<FollowRow, "threadRootSeq" | "following" | "readSeq" | "skipped">,
 ): void {
   const { state, revision } = context;
   const { accountId, roomId } = member;
-  const after = { accountId, roomId, threadRootSeq, following, readSeq, changedRevision: revision };
+  const after = { ...follow, accountId, roomId, changedRevision: revision };
   state.db.put(FOLLOWS, after);
   const counts = unreadInThread(state, after, room.lastSeq);
   context.toMember(member, threadMarkerEvent(revision, after, counts));
@@ -329,8 +342,9 @@ function unfollowOldest(context: ApplyContext, accountId: number): void {
   const { state } = context;
   const oldest = state.db.get(OLDEST_FOLLOW, accountId);
   if (oldest === undefined) return;
-  const { roomId, threadRootSeq, readSeq } = oldest;
-  const [room, member] = [state.liveRoom(roomId), state.member(roomId, accountId)];
+  const { roomId, threadRootSeq } = oldest;
+  const room = state.liveRoom(roomId);
+  const member = state.member(roomId, accountId);
   if (
     room === undefined ||
     member === undefined ||
@@ -340,7 +354,7 @@ function unfollowOldest(context: ApplyContext, accountId: number): void {
     state.db.delete(FOLLOWS, [oldest]);
     return;
   }
-  changeFollow(context, room, member, { threadRootSeq, following: false, readSeq });
+  changeFollow(context, room, member, { ...oldest, following: false });
 }
 
 /** Returns the read position; 0 if the member does not follow the thread. */
@@ -356,7 +370,7 @@ export function markThreadRead(
   const last = state.db.number(LAST_SEQ, room.id, threadRootSeq);
   const readSeq = Math.max(before.readSeq, Math.min(command.seq, last));
   if (readSeq > before.readSeq) {
-    changeFollow(context, room, member, { threadRootSeq, following: true, readSeq });
+    changeFollow(context, room, member, { ...before, readSeq });
   }
   return readSeq;
 }
@@ -393,6 +407,9 @@ function threadMarkerEvent(revision: number, row: FollowRow, counts: Counts): Ui
 
 export const THREADS_FEATURE: Feature = {
   operations: [followThread, markThreadUnread, thread],
-  tables: [erasedWithAccount(FOLLOWS, STATE_VERSION_0_3_0)],
+  tables: [
+    erasedWithAccount(FOLLOWS, STATE_VERSION_0_3_0),
+    notSweptWithRoom(FOLLOWS, "It holds only numbers."),
+  ],
   catchUp: ({ rows, account, after }) => [followChanges(rows, account.id, after)],
 };

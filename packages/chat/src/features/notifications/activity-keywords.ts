@@ -20,25 +20,30 @@ export interface KeywordPlace {
 }
 
 /** Others' messages in the rooms that are neither direct nor muted, newest first. */
-export function messagesWithKeywords(context: ReadContext, asker: Asker): Message[] {
+export function messagesWithKeywords(
+  context: ReadContext,
+  asker: Asker,
+): { messages: Message[]; isIncomplete: boolean } {
   const { accountId, blocked } = asker;
   const { keywords } = notificationSettingsOf(context, accountId).settings;
-  if (keywords.length === 0) return [];
+  if (keywords.length === 0) return { messages: [], isIncomplete: false };
   const heard = context.db
     .all(OWN_ROOMS, accountId, 0)
     .filter(([member, room]) => !member.muted && !isDirect(room));
   const rooms = new Map(heard.map(([{ roomId, joinedRevision }]) => [roomId, joinedRevision]));
   const sinceMs = Math.max(0, context.time.dateMs - RECENT_MS);
-  const found = keywords.flatMap((one) => recentWith(context, one, { rooms, sinceMs }, HITS_MAX));
-  return [...new Map(found.sort((x, y) => y.id - x.id).map(byId)).values()]
+  const results = keywords.map((one) => recentWith(context, one, { rooms, sinceMs }, HITS_MAX));
+  const found = results.flatMap((result) => result.messages);
+  const messages = [...new Map(found.sort((x, y) => y.id - x.id).map(byId)).values()]
     .filter(({ authorId }) => authorId !== accountId && !blocked.includes(authorId))
     .filter((one) => rooms.has(one.roomId) && !one.imported && hasKeyword(one, keywords));
+  return { messages, isIncomplete: results.some((result) => result.isIncomplete) };
 }
 
 export function keywordPlaces(context: ReadContext, asker: Asker): KeywordPlace[] {
   const { accountId, seen } = asker;
   const places = new Map<string, KeywordPlace>();
-  for (const message of messagesWithKeywords(context, asker)) {
+  for (const message of messagesWithKeywords(context, asker).messages) {
     const { id, seq, roomId, threadRootSeq } = message;
     const member = context.memberRow(roomId, accountId);
     if (member === undefined) continue;

@@ -1,5 +1,5 @@
 // What read positions can't say about the inbox: that a message behind one is unread again, and
-// that a reply was read in a thread that has none, because the account does not follow it.
+// that a reply was read which came while the account did not follow its thread.
 import { LIMITS } from "@parley/protocol";
 import { erasedWithAccount, type Feature } from "../../feature.ts";
 import { notSweptWithRoom } from "../../life-cycle.ts";

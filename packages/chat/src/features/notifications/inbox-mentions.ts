@@ -2,9 +2,10 @@
 // ways lead to them, and `kindOf` lets only one of these list each message.
 import { ActivityKind, type Message } from "@parley/protocol";
 import { type Query, query, scalar } from "../../sql/database.ts";
-import type { ReadContext } from "../../state/context.ts";
+import type { ReadContext, Rows } from "../../state/context.ts";
 import { messagesWhere } from "../../state/joins.ts";
-import { followRow } from "../messages/index.ts";
+import type { MemberRow } from "../../state/tables.ts";
+import { followRow, isSkipped } from "../messages/index.ts";
 import {
   type Candidate,
   type Found,
@@ -31,7 +32,7 @@ type ReadState = "read" | "unread" | "unfollowed" | "marked-unread";
 interface Reader extends Asker {
   readonly markedUnread: ReadonlySet<number>;
   readonly keywordIds: ReadonlySet<number>;
-  /** In a thread that is not followed, what is older counts as read. */
+  /** An "unfollowed" reply that is older counts as read. */
   readonly recentSinceMs: number;
 }
 
@@ -195,15 +196,23 @@ function readStateOf(reader: Reader, hit: Hit): ReadState {
   const member = rows.memberRow(roomId, accountId);
   if (member === undefined || reader.seen.get(roomId)?.includes(seq)) return "read";
   if (threadRootSeq === 0) return seq > member.readSeq ? "unread" : "read";
-  const follow = followRow(rows, member, threadRootSeq);
-  if (seq <= (follow?.readSeq ?? 0)) return "read";
-  if (follow?.following) return "unread";
+  const state = replyStateOf(rows, member, hit);
+  if (state !== "unfollowed") return state;
   const isRead = sentAtMs < reader.recentSinceMs || isMarkedRead(rows, accountId, id);
   return isRead ? "read" : "unfollowed";
 }
 
+/** By the thread's read position alone. A reply stays "unfollowed" if a later follow skips it. */
+function replyStateOf(rows: Rows, member: MemberRow, { seq, threadRootSeq }: Hit): ReadState {
+  const follow = followRow(rows, member, threadRootSeq);
+  if (follow === undefined || isSkipped(follow.skipped, seq)) return "unfollowed";
+  if (seq <= follow.readSeq) return "read";
+  return follow.following ? "unread" : "unfollowed";
+}
+
 /** The first reason for which the message is an item, if there is any. */
-function kindOf(reader: Reader, { id, roomId, seq, threadRootSeq }: Hit): ActivityKind | undefined {
+function kindOf(reader: Reader, hit: Hit): ActivityKind | undefined {
+  const { id, roomId, seq, threadRootSeq } = hit;
   const { rows, accountId } = reader;
   const member = rows.memberRow(roomId, accountId);
   const message = rows.db.get(MESSAGE, id)?.message;
@@ -213,8 +222,7 @@ function kindOf(reader: Reader, { id, roomId, seq, threadRootSeq }: Hit): Activi
     if (message.mentions.includes(accountId)) return MENTION;
     if (threadRootSeq === 0) return ROOM_MENTION;
     // In a thread, `@room` is for its followers.
-    const follow = followRow(rows, member, threadRootSeq);
-    if (follow !== undefined && (follow.following || seq <= follow.readSeq)) return ROOM_MENTION;
+    if (replyStateOf(rows, member, hit) !== "unfollowed") return ROOM_MENTION;
   }
   if (member.muted) return undefined;
   if (rows.db.get(IS_QUOTE, accountId, roomId, seq) !== undefined) return REPLY;

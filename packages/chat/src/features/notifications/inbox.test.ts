@@ -1,5 +1,11 @@
 // The simulator compares whole inboxes with a model (P17). These are the cases that it never meets.
-import { ListInboxRequest, ListInboxResponse, messageOf, type RequestOf } from "@parley/protocol";
+import {
+  ListInboxRequest,
+  ListInboxResponse,
+  messageOf,
+  type RequestOf,
+  SetNotificationsRequest,
+} from "@parley/protocol";
 import { expect, test } from "vitest";
 import { team } from "../../../test/support/team.ts";
 import { World } from "../../../test/world.ts";
@@ -16,6 +22,49 @@ async function hall() {
     );
   return { ...people, roomId, listed };
 }
+
+function list(world: World, accountId: number, fields: Partial<RequestOf<"listInbox">> = {}) {
+  const request = ListInboxRequest.encode(messageOf(ListInboxRequest, fields)).finish();
+  const asked = { accountId, sessionId: 0, request };
+  const answer = world.read({ kind: "operation", operation: "listInbox", ...asked });
+  if (answer.kind !== "response") throw new Error(`unexpected ${answer.kind}`);
+  return ListInboxResponse.decode(answer.response);
+}
+
+test("P17: a row from before following stays unread, until the thread is read from there", async () => {
+  const { ann, bob, roomId, listed } = await hall();
+  const thread = { roomId, threadRootSeq: 1 };
+  await bob.call("setNotifications", { keywords: ["outage"] });
+  for (const body of ["outage", "@room for followers", "@bob look"])
+    await ann.call("send", { ...thread, body, clientMessageId: body });
+  expect(await listed()).toEqual(["1 @bob look", "1 outage"]);
+  expect((await bob.call("thread", thread)).followed).toMatchObject({ readSeq: 3, unreadCount: 1 });
+  await bob.call("markRead", { ...thread, seq: 4 });
+  for (const follow of [false, true]) await bob.call("followThread", { roomId, seq: 1, follow });
+  expect(await listed()).toEqual(["1 outage", "0 @bob look"]);
+  await bob.call("markThreadUnread", { roomId, seq: 2 });
+  await bob.call("markRead", { ...thread, seq: 4 });
+  expect(await listed()).toContain("0 outage");
+});
+
+test("P17: the summary says when keywords may be missing, until the index is rebuilt", () => {
+  const world = new World();
+  world.upgrade();
+  const ann = world.register("ann");
+  const bob = world.register("bob");
+  const roomId = world.room(ann, "hall");
+  world.ok(commandOf("joinRoom", { roomId, inviteHash: new Uint8Array() }, bob, world.id()));
+  const settings = messageOf(SetNotificationsRequest, { keywords: ["outage", "hay"] });
+  world.ok(commandOf("setNotifications", settings, bob, world.id()));
+  world.send(ann, roomId, "outage");
+  for (let n = 0; n < 100; n += 1) world.send(bob, roomId, "hay ".padEnd(16_000, "."));
+  world.db.exec("UPDATE meta SET search_followed = 0");
+  world.reopen();
+  expect(list(world, bob.accountId).summary).toMatchObject({ unread: [], incomplete: true });
+  while (world.machine.indexingDue) world.machine.index();
+  const unread = [{ unreadSeqs: [1] }];
+  expect(list(world, bob.accountId).summary).toMatchObject({ unread, incomplete: false });
+});
 
 test("P12: a mark shows nothing from before joining, of blocked people, or after leaving", async () => {
   const { ann, bob, roomId, listed } = await hall();
@@ -53,18 +102,11 @@ test("P11, P17: 10,000 mentions hide no other, each is on one page, and marks ar
     world.ok(commandOf("joinRoom", { roomId, inviteHash: new Uint8Array() }, bob, world.id()));
     return roomId;
   });
-  const list = (fields: Partial<RequestOf<"listInbox">>) => {
-    const request = ListInboxRequest.encode(messageOf(ListInboxRequest, fields)).finish();
-    const asked = { accountId: bob.accountId, sessionId: 0, request };
-    const answer = world.read({ kind: "operation", operation: "listInbox", ...asked });
-    if (answer.kind !== "response") throw new Error(`unexpected ${answer.kind}`);
-    return ListInboxResponse.decode(answer.response);
-  };
   const allItems = (unreadOnly: boolean) => {
     const items = [];
     let pageToken = "";
     do {
-      const page = list({ pageSize: 50, pageToken, unreadOnly });
+      const page = list(world, bob.accountId, { pageSize: 50, pageToken, unreadOnly });
       items.push(...page.items);
       pageToken = page.nextPageToken;
     } while (pageToken !== "");
@@ -79,7 +121,7 @@ test("P11, P17: 10,000 mentions hide no other, each is on one page, and marks ar
   expect(items.toSpliced(10, 1).map(({ messages }) => messages[0]?.seq)).toEqual(
     Array.from({ length: 10_000 }, (_, at) => 10_000 - at),
   );
-  expect(list({ summaryOnly: true }).summary?.unread).toHaveLength(200);
+  expect(list(world, bob.accountId, { summaryOnly: true }).summary?.unread).toHaveLength(200);
 
   world.ok(commandOf("markRead", { roomId, seq: 10_000, threadRootSeq: 0 }, bob, world.id()));
   for (let first = 1; first <= 1_100; first += 100) {

@@ -33,11 +33,11 @@ const listInbox = read("listInbox", {
     ensure(filter >= 0 && filter <= THREADS, "A kind of activity is unknown.");
     const asker = askerOf(context, account);
     const threads = context.db.all(ALL_THREADS.places, account.id);
-    const withKeywords = messagesWithKeywords(context, asker);
+    const { messages: withKeywords, isIncomplete } = messagesWithKeywords(context, asker);
     const mentions = mentionCandidates(context, asker, threads, withKeywords);
     const omitted = Map.groupBy(withKeywords, ({ roomId }) => roomId);
     const all = [...mentions, ...conversations({ ...asker, omitted }), ...noticeCandidates(asker)];
-    const summary = pageToken === "" ? summaryOf(asker, all) : undefined;
+    const summary = pageToken === "" ? summaryOf(asker, all, isIncomplete) : undefined;
     if (summaryOnly) return { summary };
     let listed = all;
     if (filter === MENTIONS) listed = mentions;
@@ -65,11 +65,16 @@ function asMarkedUnread(found: Found): Found {
   return { rank: UNREAD_MESSAGE + found.rank, item: () => ({ ...found.item(), unreadCount: 1 }) };
 }
 
-function summaryOf({ rows, accountId }: Asker, candidates: Candidate[]): InboxSummary {
+function summaryOf(
+  { rows, accountId }: Asker,
+  candidates: Candidate[],
+  incomplete: boolean,
+): InboxSummary {
   const unread = bestOf(candidates, LIMITS.inboxSummaryMax, UNREAD_NOTICE).map((found) =>
     messageOf(ActivityItem, { ...found.item(), messages: [], root: undefined }),
   );
-  return { unread, keywords: notificationSettingsOf(rows, accountId).settings.keywords };
+  const { keywords } = notificationSettingsOf(rows, accountId).settings;
+  return { unread, keywords, incomplete };
 }
 
 export const INBOX_FEATURE: Feature = { operations: [listInbox] };

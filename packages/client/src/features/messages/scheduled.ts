@@ -1,5 +1,5 @@
 // Reminders and scheduled messages.
-import { type Event, type LaterItem, SINCE_0_3_0 } from "@parley/protocol";
+import { type Event, type LaterItem, ParleyError, SINCE_0_3_0 } from "@parley/protocol";
 import type { ParleyClient } from "../../client.ts";
 import { supportFor } from "../../state-version.ts";
 import type { EventFeed } from "../../views/event-feed.ts";
@@ -12,6 +12,7 @@ export class LaterList extends View implements Observable<readonly LaterItem[] |
   readonly #feed: EventFeed;
   readonly #dueListeners = new Listeners<LaterItem>();
   #items: readonly LaterItem[] | undefined;
+  #problem: ParleyError | undefined;
   #revision = 0;
   #isOutdated = true;
   #isLoading = false;
@@ -24,13 +25,23 @@ export class LaterList extends View implements Observable<readonly LaterItem[] |
       feed.onEvents((events) => events.some((one) => this.#isAbout(one)) && this.#reload()),
       feed.onReset(() => this.#reload()),
       // Tries again after a failure, a stale answer or an upgrade.
-      client.onState(() => void this.#load()),
+      client.onState(() => this.retry()),
       () => this.#dueListeners.clear(),
     );
     void this.#load();
   }
 
   readonly getSnapshot = (): readonly LaterItem[] | undefined => this.#items;
+
+  /** Why the last read failed. Subscribers are told when it changes. */
+  get problem(): ParleyError | undefined {
+    return this.#problem;
+  }
+
+  /** Reads again, unless the items are current. */
+  retry(): void {
+    void this.#load();
+  }
 
   /**
    * Tells once of each reminder that comes due, and of each message that could not be sent. What
@@ -62,17 +73,24 @@ export class LaterList extends View implements Observable<readonly LaterItem[] |
   async #load(): Promise<void> {
     if (this.#isLoading || !this.#isOutdated || this.#feed.isReloading) return;
     if (supportFor(this.#client, SINCE_0_3_0) !== "supported") return;
-    [this.#isLoading, this.#isOutdated] = [true, false];
-    const listed = await this.#client.call("listLater", {}).catch(() => undefined);
+    this.#isLoading = true;
+    this.#isOutdated = false;
+    const answer = await this.#client
+      .call("listLater", {})
+      .catch((cause: unknown) => ParleyError.from(cause));
+    const hasFailed = answer instanceof ParleyError;
     this.#isLoading = false;
-    if (listed !== undefined && listed.revision >= this.#revision) this.#take(listed);
-    if (listed === undefined || listed.stale) this.#isOutdated = true;
+    this.#problem = hasFailed ? answer : undefined;
+    if (!hasFailed && answer.revision >= this.#revision) this.#take(answer);
+    else this.changed();
+    if (hasFailed || answer.stale) this.#isOutdated = true;
     else await this.#load();
   }
 
   #take({ items, revision }: { items: readonly LaterItem[]; revision: number }): void {
     const since = this.#items === undefined ? revision : this.#revision;
-    [this.#items, this.#revision] = [items, revision];
+    this.#items = items;
+    this.#revision = revision;
     this.changed();
     for (const item of items) if (item.dueRevision > since) this.#dueListeners.emit(item);
   }

@@ -37,6 +37,7 @@ export const NO_PAGES: InboxPages = {
   items: [],
   unread: [],
   keywords: [],
+  incomplete: false,
   hasMore: false,
   revision: 0,
   isStale: false,

@@ -1,10 +1,11 @@
 // The simulator runs the inbox against real nodes (P17). These are the answers that it never
 // meets: those of older releases, a failure, and lists of several pages.
 import { ActivityItem, ActivityKind, Event, Message, messageOf } from "@parley/protocol";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { ParleyClient } from "../../client.ts";
 import { ObservableValue } from "../../views/observable.ts";
 import { Listeners } from "../../waiting.ts";
+import { LaterList } from "../messages/scheduled.ts";
 import { Inbox, type InboxOptions } from "./inbox.ts";
 
 const message = (seq: number, mentions = [7]) =>
@@ -51,6 +52,17 @@ function inboxAt(stateVersion: number, more: Partial<InboxOptions> = {}) {
   return { inbox, client, answer, states, events, shows };
 }
 
+function laterList(call: () => Promise<unknown>) {
+  const listen = () => () => {};
+  const client = { stateVersion: 24, onState: listen, call } as unknown as ParleyClient;
+  return new LaterList(client, { onEvents: listen, onReset: listen });
+}
+
+function useFakeTimers() {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+}
+
 test.each([21, 22, 23])("P17: at state version %i it is never caught up", async (version) => {
   const { inbox, client, states, shows } = inboxAt(version);
   inbox.show("all");
@@ -69,16 +81,44 @@ test("each mention that older servers show is a row, also in a thread", async ()
 });
 
 test("P17: it is not caught up before the reminders are known, or after a failed read", async () => {
-  const later = new ObservableValue<[] | undefined>(undefined);
+  const listed = Promise.withResolvers();
+  const later = laterList(() => listed.promise);
   const { inbox, answer, shows } = inboxAt(24, { later });
   answer.items = [{ ...mention(1), unreadCount: 0, unreadSeqs: [] }];
   inbox.show("all");
   await shows("loading 1");
-  later.set([]);
+  listed.resolve({ items: [], revision: 100 });
   await shows("caught-up 1");
   answer.fails = true;
   inbox.reload();
   await shows("failed 1");
+});
+
+test("P17: All says that the reminders failed to load, and tries again", async () => {
+  useFakeTimers();
+  const call = vi.fn().mockRejectedValue(new Error("broken"));
+  const { inbox, shows } = inboxAt(24, { later: laterList(call) });
+  inbox.show("mentions");
+  await shows("caught-up");
+  inbox.show("all");
+  await vi.advanceTimersByTimeAsync(12_000);
+  await shows("failed");
+  expect(inbox.getSnapshot().problem).toBeDefined();
+  call.mockResolvedValue({ items: [], revision: 100 });
+  await vi.advanceTimersByTimeAsync(5_000);
+  await shows("caught-up");
+});
+
+test("P17: it is not caught up while keywords may be missing, and asks again", async () => {
+  useFakeTimers();
+  const { inbox, answer, shows } = inboxAt(24);
+  Object.assign(answer, { summary: { incomplete: true } });
+  inbox.show("mentions");
+  await vi.advanceTimersByTimeAsync(1_000);
+  await shows("incomplete");
+  Object.assign(answer, { summary: { incomplete: false } });
+  await vi.advanceTimersByTimeAsync(15_000);
+  await shows("caught-up");
 });
 
 test("a mark that fails is taken back", async () => {

@@ -4,15 +4,15 @@ import {
   type ActivityItem,
   ActivityKind,
   type Event,
-  type LaterItem,
   LIMITS,
   ParleyError,
   SINCE_0_5_0,
 } from "@parley/protocol";
 import { platformClock } from "../../platform.ts";
 import { knownSupportFor, type Support, supportFor } from "../../state-version.ts";
-import { type Observable, ObservableValue } from "../../views/observable.ts";
+import { ObservableValue } from "../../views/observable.ts";
 import { Alarm } from "../../waiting.ts";
+import type { LaterList } from "../messages/scheduled.ts";
 import type { ActivityOptions } from "./activity.ts";
 import { afterMarker, mayRemove, outdatesInbox, reloadDelayMs } from "./inbox-events.ts";
 import { markOlderInbox, readOlderInbox } from "./inbox-fallback.ts";
@@ -28,8 +28,8 @@ import {
 
 export interface InboxOptions
   extends Pick<ActivityOptions, "client" | "sync" | "accountId" | "clock"> {
-  /** A `LaterList`, if the application shows what is due above the rows of "all". */
-  readonly later?: Observable<readonly LaterItem[] | undefined>;
+  /** For an application that shows what is due above the rows of "all". */
+  readonly later?: LaterList;
   /** How far this device has read, before the servers know. Call `refresh` when that changes. */
   readonly readTo?: (roomId: number, threadRootSeq: number) => number;
 }
@@ -37,12 +37,14 @@ export interface InboxOptions
 /** Only "unread" and "caught-up" say that the rows are complete. */
 export type InboxStatus =
   | "loading"
-  /** The last read failed. The earlier rows stay, and the inbox tries again. */
+  /** The last read failed, or that of `later`. The earlier rows stay, and the inbox tries again. */
   | "failed"
   /** No node with a quorum is in reach. */
   | "offline"
   /** Servers before 0.5.0 list only some mentions. */
   | "older-servers"
+  /** Keywords may be missing, as while a server rebuilds its index. The inbox asks again. */
+  | "incomplete"
   | "unread"
   | "caught-up";
 
@@ -73,6 +75,8 @@ const PAGES_MAX = 20;
 /** After each page that was loaded, so that a flood of events costs few reads. */
 const PAUSE_MS = 400;
 const RETRY_MS = 5_000;
+/** An incomplete answer is costly for the server, and every open tab has a badge. */
+const INCOMPLETE_RETRY_MS = { list: 15_000, badge: 300_000 };
 const EVENTS_KEPT_MAX = 1_000;
 
 const NOT_LOADED: InboxState = {
@@ -93,6 +97,8 @@ export class Inbox extends ObservableValue<InboxState> {
   readonly #pause: Alarm;
   /** Before a read that a whole room is about to make. */
   readonly #delay: Alarm;
+  /** While keywords or reminders are missing. Unlike a pause, it holds up no other read. */
+  readonly #retry: Alarm;
   readonly #closing = new AbortController();
   #filter: InboxFilterName | undefined;
   #pageCount = 1;
@@ -118,10 +124,12 @@ export class Inbox extends ObservableValue<InboxState> {
     this.#options = options;
     this.#pause = new Alarm(clock);
     this.#delay = new Alarm(clock);
+    this.#retry = new Alarm(clock);
     this.onClose.push(
       () => this.#closing.abort(),
       () => this.#pause.cancel(),
       () => this.#delay.cancel(),
+      () => this.#retry.cancel(),
       sync.onEvents((events) => this.#take(events)),
       sync.onReset(() => {
         this.#removalRevision = client.state.revision;
@@ -129,7 +137,7 @@ export class Inbox extends ObservableValue<InboxState> {
       }),
       client.onState(() => this.#followClient()),
     );
-    if (later) this.onClose.push(later.subscribe(() => this.refresh()));
+    if (later) this.onClose.push(later.subscribe(() => this.#afterAnswer()));
     this.#followClient();
     this.#loadIfDue();
   }
@@ -202,7 +210,7 @@ export class Inbox extends ObservableValue<InboxState> {
     this.set({
       filter: this.#filter,
       status: this.#status(this.#filter ? listed.map(({ item }) => item) : unread),
-      problem: this.#problem,
+      problem: this.#shownProblem(),
       rows: this.#rows,
       more: pages.hasMore ? more : "none",
       unread,
@@ -212,17 +220,26 @@ export class Inbox extends ObservableValue<InboxState> {
   }
 
   #status(items: readonly ActivityItem[]): InboxStatus {
-    if (this.#problem !== undefined) return "failed";
+    if (this.#shownProblem() !== undefined) return "failed";
     if (this.#support === "unknown") return "loading";
     if (!this.#isOnline || this.#pages.isStale) return "offline";
     if (this.#support === "unsupported") return "older-servers";
-    const dueCount = (this.#filter ?? "all") === "all" ? this.#dueCount() : 0;
+    if (this.#pages.incomplete && this.#filter !== "threads") return "incomplete";
+    const dueCount = this.#showsDue() ? this.#dueCount() : 0;
     const isLoading = this.#isOutdated || this.#eventsDuringRead !== undefined;
     if (isLoading || this.#ownMarks.length > 0 || dueCount === undefined) return "loading";
     const hasAll = this.#filter
       ? hasAllUnread(this.#pages)
       : this.#pages.unread.length < LIMITS.inboxSummaryMax;
     return dueCount > 0 || items.some(isUnread) || !hasAll ? "unread" : "caught-up";
+  }
+
+  #shownProblem(): ParleyError | undefined {
+    return this.#problem ?? (this.#showsDue() ? this.#options.later?.problem : undefined);
+  }
+
+  #showsDue(): boolean {
+    return (this.#filter ?? "all") === "all";
   }
 
   #dueCount(): number | undefined {
@@ -295,6 +312,7 @@ export class Inbox extends ObservableValue<InboxState> {
   async #load(): Promise<void> {
     const events: Event[] = [];
     this.#eventsDuringRead = events;
+    this.#options.later?.retry();
     try {
       this.#pages = await this.#read();
       this.#markers = [];
@@ -310,6 +328,14 @@ export class Inbox extends ObservableValue<InboxState> {
     this.#pause.set(pauseMs, () => this.#loadIfDue());
     this.#isOutdated ||= mustRetry || events.length >= EVENTS_KEPT_MAX;
     this.#take(events);
+    this.#afterAnswer();
+  }
+
+  #afterAnswer(): void {
+    if (this.#options.later?.problem) this.#retry.set(RETRY_MS, () => this.reload());
+    else if (this.#pages.incomplete)
+      this.#retry.set(INCOMPLETE_RETRY_MS[this.#filter ? "list" : "badge"], () => this.reload());
+    else this.#retry.cancel();
     this.refresh();
   }
 

@@ -39,6 +39,8 @@ export class InboxModel {
   readonly readSeqs = new Map<string, number>();
   readonly follows = new Map<string, boolean>();
   readonly marks = new Map<Sent, "read" | "unread">();
+  /** What the person has read through in its room or thread. */
+  readonly #seen = new Set<Sent>();
   /** Of the person's own last action. */
   revision = 0;
 
@@ -58,7 +60,12 @@ export class InboxModel {
   }
 
   readUpTo(message: Sent): void {
-    if (this.#isAhead(message)) this.readSeqs.set(placeOf(message), message.seq);
+    if (!this.#isAhead(message)) return;
+    const place = placeOf(message);
+    for (const one of this.#sent)
+      if (placeOf(one) === place && one.seq <= message.seq && this.#isAhead(one))
+        this.#seen.add(one);
+    this.readSeqs.set(place, message.seq);
   }
 
   mark(message: Sent, as: "read" | "unread"): void {
@@ -100,7 +107,9 @@ export class InboxModel {
     const received = this.visible.filter(({ author }) => author !== this.name);
     const rowOf = (name: string, messages: Sent[]): ExpectedRow => ({
       name,
-      unread: messages.filter((one) => placeOf(one) === name && this.#isUnread(one)),
+      unread: messages.filter(
+        (one) => placeOf(one) === name && this.#isAhead(one) && this.#isUnread(one),
+      ),
     });
     if (filter === "threads")
       return [...this.follows].flatMap(([name, is]) => (is ? rowOf(name, received) : []));
@@ -113,6 +122,7 @@ export class InboxModel {
     if (filter === "mentions") return mentions;
     const others = received
       .filter((one) => !this.#isMention(one) && !this.mutedRoomIds.has(one.roomId))
+      .filter((one) => !one.named.includes("room"))
       .filter((one) => (one.threadRootSeq > 0 ? this.#hasPosition(one) : one.isDirect));
     return [...mentions, ...[...new Set(others.map(placeOf))].map((name) => rowOf(name, others))];
   }
@@ -120,14 +130,14 @@ export class InboxModel {
   #isMention(message: Sent): boolean {
     const { named, roomId, isDirect, quotedAuthor, body } = message;
     if (named.includes(this.name)) return true;
-    if (named.includes("room") && (this.#hasPosition(message) || this.#isPassed(message)))
-      return true;
+    // In a thread, `@room` is for those who followed it at the time.
+    if (named.includes("room") && (this.#isAhead(message) || this.#seen.has(message))) return true;
     if (isDirect || this.mutedRoomIds.has(roomId)) return false;
     return quotedAuthor === this.name || this.keywords.some((word) => body.includes(word));
   }
 
   #isUnread(message: Sent): boolean {
-    return !this.#isPassed(message) && this.marks.get(message) !== "read";
+    return !this.#seen.has(message) && this.marks.get(message) !== "read";
   }
 
   #isPassed(message: Sent): boolean {

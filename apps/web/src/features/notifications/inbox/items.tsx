@@ -33,6 +33,7 @@ export function Items({ filter }: { readonly filter: Filter }) {
       {/* All rows have one parent, so that one that changes its part keeps the focus. */}
       <div className="feed">
         {status === "older-servers" && <Status className="empty" text={t("inbox.olderServers")} />}
+        {status === "incomplete" && <Status className="empty" text={t("inbox.incomplete")} />}
         {hasDue && <DueGroup />}
         {isTopEmpty && status === "loading" && <EmptyState icon="inbox" text={t("app.loading")} />}
         {isTopEmpty && status === "offline" && (

@@ -20,6 +20,7 @@ export const { english, t, rich } = catalogue({
   "inbox.done": "You're all caught up.",
   "inbox.offline": "Can't check for new items right now.",
   "inbox.olderServers": "This list may be incomplete until all servers are upgraded.",
+  "inbox.incomplete": "Some messages with your keywords may be missing right now.",
   "inbox.beyondLimit": "Use search to find older messages.",
   "inbox.empty": "Direct messages, mentions, replies and reactions will appear here.",
   "inbox.noMentions": "Mentions, replies to you and your keywords will appear here.",
