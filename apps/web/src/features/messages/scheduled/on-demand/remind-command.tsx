@@ -13,7 +13,10 @@ export async function remindCommand(
   { chat, room, open }: CommandContext,
   line: string,
 ): Promise<string> {
-  const typed = readReminder(line, serverNowMs(chat), locale.language);
+  const addressed = line.replace(/^\s*#(\S+)/, (word: string, name: string) =>
+    name.toLowerCase() === room.name.toLowerCase() ? "@room" : word,
+  );
+  const typed = readReminder(addressed, serverNowMs(chat), locale.language);
   const { when, text, target, needsConfirmation } = typed;
   // After a refusal, the line stays in the field.
   if (target === "other") throw refusal(t("remind.others"));
