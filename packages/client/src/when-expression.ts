@@ -25,11 +25,12 @@ export interface Expression extends Span {
 }
 
 /** Quotations, code, links, mentions and names of rooms are text, whatever they contain. */
-const LITERAL = /["“„«「][^"“”„«»「」]*["”“»」]|`[^`]*`|https?:\/\/\S+|(?:#|@(?!\d))[\w.-]+/y;
+export const LITERAL =
+  /["“„«「][^"“”„«»「」]*["”“»」]|`[^`]*`|https?:\/\/\S+|(?:#|@(?!\d))[\w.-]+/y;
 const GAP = /^[\s,،、，()（）–-]*$/;
 const AT_BOUNDARY = new RegExp(WORD_BOUNDARY, "y");
 /** Twice what a reminder may have, so that a pasted page costs no time. */
-const SCANNED_LENGTH_MAX = 1_000;
+export const SCANNED_LENGTH_MAX = 1_000;
 
 const namesTime = ({ kind }: Word): boolean => kind === "read" || kind === "unread";
 
@@ -44,6 +45,15 @@ export function findExpressions(sentence: string, language: string): Expression[
     else groups.push([word]);
   }
   return groups.filter((group) => group.some(namesTime)).map(toExpression);
+}
+
+/** The expressions in `language`, and those in English. */
+export function findInBoth(text: string, language: string): Expression[] {
+  return [...new Set([language, "en"])].flatMap((one) => findExpressions(text, one));
+}
+
+export function namesDay({ fields }: Word): boolean {
+  return (fields.weekday ?? fields.day ?? fields.daysAhead ?? fields.frequency) !== undefined;
 }
 
 function toExpression(group: readonly Word[]): Expression {
@@ -80,7 +90,7 @@ function* findWords(sentence: string, rules: readonly Rule[]): Generator<Word> {
 }
 
 /** `positions` has, for each character of `text`, its place in the sentence. */
-function foldWithPositions(sentence: string): { text: string; positions: number[] } {
+export function foldWithPositions(sentence: string): { text: string; positions: number[] } {
   let text = "";
   const positions: number[] = [];
   for (const match of sentence.matchAll(/(\s+)|./gu)) {

@@ -37,6 +37,10 @@ export interface TimeForms {
   readonly qualifiers: string;
   /** The same, but only before a time. With "in", the English "in 8h" is no time of day. */
   readonly prepositions?: string;
+  /** After a day without an hour, Parley asks about these and whatever follows: "at dusk". */
+  readonly beforeTimeOfDay: string;
+  /** A time commonly stands inside the text, as in "Anna um 10 anrufen". */
+  readonly isVerbLast?: boolean;
 }
 
 /** when-english.ts reads most English times. These add repeats, and find what it has left. */
@@ -56,6 +60,7 @@ const en: TimeForms = {
   weekly: "weekly, (every|each) week, (every|each) {weekday}, {weekday}s",
   monthly: "monthly, (of )?(every|each) month",
   joiners: "at, on, the, and",
+  beforeTimeOfDay: "at, in, by, around, during, towards?, when",
   unread: `tonight, midnight, midday, tmrw?, eo[dwm], weekends?, weekday, fortnight(ly)?, hourly,
     nightly, bi-?weekly, quarterly, yearly, annually, (the|my|our|an?) (daily|weekly|monthly),
     (this|every|each) (morning|afternoon|evening|night|quarter), (on|every|each|next) {short},
@@ -89,6 +94,8 @@ const de: TimeForms = {
   weekly: "wöchentlich, jede woche, jeden {weekday}, {weekday}s",
   monthly: "monatlich, jeden monat",
   joiners: "am, um, den, und",
+  beforeTimeOfDay: "um, am, in, zu[mr]?, beim?, während, wenn",
+  isVerbLast: true,
   unread: `mittags?, (mitter)?nachts?, (am|guten) morgen, {weekday}[a-z]+, sonnabend, feierabend,
     (wochen|monats|jahres)(ende|anfang), (stünd|jähr|zweiwöchent)lich, (drei)?viertel(stunde)?,
     ein uhr, kw ?[0-9]+, (gegen|bis|ab|vor|nach|zwischen) {digits}, am {short},
@@ -114,7 +121,8 @@ const es: TimeForms = {
   weekdays: "de lunes a viernes, entre semana, (todos )?los días laborables",
   weekly: "cada semana, todas las semanas, semanalmente, (cada|(todos )?los) {weekday}s?",
   monthly: "(de )?cada mes, todos los meses, mensualmente",
-  joiners: "el, y",
+  joiners: "el, y, ^recuérdame",
+  beforeTimeOfDay: "al?, en, por, hacia, durante, tras, cuando",
   unread: `(esta|la) mañana, mañanas, tardes?, noches?, mediodía, medianoche, madrugada, finde,
     fin(es)? de {unit}, {unit} que viene, anualmente, (sobre|hacia|de) las {hour}, primera hora,
     a las {qualifier}, tipo {digits}, el primero, (antes|después) de (comer|cenar|almorzar)`,
@@ -138,7 +146,8 @@ const fr: TimeForms = {
   weekdays: "en semaine, du lundi au vendredi, (chaque|tous les) jours? ouvrés?",
   weekly: "chaque semaine, toutes les semaines, (chaque|tous les) {weekday}s?",
   monthly: "(de )?chaque mois, tous les mois",
-  joiners: "à, le, et",
+  joiners: "à, le, et, ^(rappelle-)?moi",
+  beforeTimeOfDay: "à, aux?, en, dans, dès, pendant, quand",
   unread: `minuit, nuit, soirée, matinée, matins, soirs, aprèm, week-?ends?, {weekday}s,
     demi-heure, quart d'heure, fin d[eu] ({unit}|journée), ce (matin|soir), cet après[- ]midi,
     lendemain, (avant|après) le (déjeuner|dîner)`,
@@ -166,7 +175,8 @@ const pt: TimeForms = {
   weekdays: "todo dia útil, (nos|em|todos os) dias úteis, de segunda a sexta",
   weekly: "toda semana, semanalmente, tod[oa] {weekday}, tod[oa]s [oa]s {weekday}s(-feiras)?",
   monthly: "todo mês, todos os meses, mensalmente",
-  joiners: "n[oa], ao, e",
+  joiners: "n[oa], ao, e, ^lembr[ae](r|-me)?",
+  beforeTimeOfDay: "às?, ao, n[oa], de, pel[oa], durante, quando",
   unread: `manhãs?, tardes?, noites?, meia-noite, madrugada, fi(m|ns|nal) d[eo] {unit},
     {weekday}s, {unit} que vem, anualmente, (das|pelas) {hour}, às {qualifier}, [2-6]ª[- ]feira,
     (hora|antes|depois) do (almoço|jantar)`,
@@ -192,7 +202,8 @@ const pl: TimeForms = {
   weekdays: "dni (robocze|powszednie)",
   weekly: "co tydzień, (co|każd[yą]) {weekday}",
   monthly: "co miesiąc, każdego miesiąca",
-  joiners: "we?, i",
+  joiners: "we?, i, ^(przypomnij )?mi",
+  beforeTimeOfDay: "o, we?, na, z, pod, koło, podczas, gdy",
   unread: `południem?, (pół)?nocy?, wieczór, weekendy?, kwadrans, wpół do, jutra, tygodniu,
     miesiącu, (poniedział|wtor|czwart|piąt)k[aiu], środy, soboty, niedzieli,
     o [a-z]+(nastej|dziestej), (godz|ok|około|przed|po)[.]? ?{digits}, {digits}-?e?go,
@@ -218,7 +229,8 @@ const ar: TimeForms = {
   weekdays: "من الاثنين إلى الجمعة",
   weekly: "كل أسبوع, أسبوعيا, كل (يوم )?{weekday}",
   monthly: "(من )?كل شهر, شهريا",
-  joiners: "في, عند, يوم, و",
+  joiners: "في, عند, يوم, و, ^ذكرني",
+  beforeTimeOfDay: "في, عند, على, مع, وقت, خلال, أثناء",
   unread: `[وب]?ال(ساعة|صباح|مساء|ظهر|عصر|فجر|ليل|ليلة|غد|أسبوع|شهر), صباح, فجرا, غد, سنويا,
     (دقيقت|ساعت|يوم|أسبوع|شهر)(ين|ان), أيام العمل, يوم عمل,
     كل (يوم )?(اثنين|ثلاثاء|أربعاء|خميس|جمعة|سبت|أحد), ظهرا, كانون, شباط, آذار, نيسان, أيار,
@@ -243,6 +255,8 @@ const ja: TimeForms = {
   weekly: "毎週",
   monthly: "毎月",
   particles: "に, の, と, 頃, ごろ",
+  beforeTimeOfDay: "[^ ]{1,4}[前後中]",
+  isVerbLast: true,
   unread: `[今毎明翌][朝晩夜年], 毎時, 深夜, [週月年]末, 月初, 週明け, [隔翌][日週月],
     再来[週月年], 明[々明]後日, しあさって, [0-9]+[ヶカ]月, [一二三四五六七八九十]+[時分日月],
     (ランチ|[朝昼夕]食)の?[前後]`,
@@ -266,7 +280,8 @@ const zh: TimeForms = {
   weekdays: "(每个?)?工作日",
   weekly: "每周, 每个?{weekday}",
   monthly: "每个?月",
-  joiners: "在, 和",
+  joiners: "在, 和, ^(提醒|叫)我",
+  beforeTimeOfDay: "[^ ]{1,4}的时候",
   particles: "的",
   unread: `[今明每][早晚年], 中午, [半午深]夜, 夜里, 周末, [月年][底初末], 大后天, 下月,
     [上下本这]{1,2}个?({weekday}|星期|礼拜), [一二两三四五六七八九十]+[点分刻号月],

@@ -72,7 +72,15 @@ const EXAMPLES = {
     every monday at 9am PT sync → asks: every monday at 9am PT
     every monday-friday at 9 run → asks: every monday-friday at 9
     pills twice daily → asks: twice daily
-    20m tea time → 12-31 12:37 | tea time`,
+    20m tea time → 12-31 12:37 | tea time
+    tomorrow dentist 1415 → asks: 1415
+    tomorrow roughly eleven call → asks: eleven
+    tomorrow at dusk walk → asks: tomorrow at dusk
+    cancel the 25th or so at 10am → asks: 25th
+    tomorrow "buy 2 cables" → 01-01 09:00 | buy 2 cables
+    tomorrow at 10 buy 2 cables → 01-01 10:00 | buy 2 cables
+    20m buy 2 cables → 12-31 12:37 | buy 2 cables
+    tomorrow ship Q3 fix 481 as 1.2.3 → 01-01 09:00 | ship Q3 fix 481 as 1.2.3`,
   de: `
     morgen um halb 8 Zug → 01-01 07:30 | Zug
     morgen um halb drei Zug → 01-01 02:30 or 01-01 14:30 | Zug
@@ -92,7 +100,12 @@ const EXAMPLES = {
     morgen viertel nach 8 Zug → asks: morgen viertel nach 8
     15:00 Tee nächste Woche → asks: nächste Woche
     morgen zehn vor acht Zug → asks: morgen zehn vor
-    um 10 Uhr 2. Mahnung → asks: um 10 Uhr 2.`,
+    um 10 Uhr 2. Mahnung → asks: um 10 Uhr 2.
+    morgen 14.30 Zahnarzt → asks: morgen 14.30
+    morgen Zahnarzt 14.30 → asks: 14.30
+    Fr. 13 Uhr Kantine → asks: Fr. 13 Uhr
+    Steuer 31.5 abgeben um 10 Uhr → asks: 31.5
+    Anna um 15 Uhr anrufen → 12-31 15:00 | Anna anrufen`,
   es: `
     pasado mañana llamar a Ana → 01-02 09:00 | llamar a Ana
     mañana a las 8 de la tarde cena → 01-01 20:00 | cena
@@ -103,7 +116,10 @@ const EXAMPLES = {
     cada lunes a las 9 informe → weekly 1 09:00 | informe
     mañana a las 2 de la noche té → asks: mañana a las 2 de la noche
     a las 8 menos cuarto té → asks: a las 8 menos cuarto
-    mañana a las 9 y diez té → asks: mañana a las 9 y diez`,
+    mañana a las 9 y diez té → asks: mañana a las 9 y diez
+    el sábado partido 19.00 → asks: 19.00
+    mñn a las 12 pagar → asks: mñn a las 12
+    pagar a las 15 → 12-31 15:00 | pagar`,
   fr: `
     15h appeler Anne → 12-31 15:00 or 01-01 03:17 | appeler Anne
     à 15h appeler Anne → 12-31 15:00 | appeler Anne
@@ -156,7 +172,9 @@ const EXAMPLES = {
     每周一9点开会 → weekly 1 09:00 | 开会
     每月31号交房租 → monthly 31 09:00 | 交房租
     下周一9点开会 → asks: 下周一9点
-    明天八点零五开会 → asks: 明天八点零五`,
+    明天八点零五开会 → asks: 明天八点零五
+    明天10点过5分抢票 → asks: 明天10点过5
+    提醒我下午3点开会 → 12-31 15:00 | 开会`,
 };
 
 describe.each(Object.entries(EXAMPLES))("in %s", (language, examples) => {
@@ -249,6 +267,12 @@ test.each([
   ["me to file taxes 3 April at 10am", "04-03 10:00"],
   ["me to call Ann day after tomorrow", "01-02 09:00"],
   ["me to send the report every friday at 4pm", "unknown"],
+  ["me to prepare Black Friday at 4pm", "12-31 16:00"],
+  ["me to send Engineering Weekly at 4pm", "12-31 16:00"],
+  ["me to watch The Day After tomorrow", "01-01 09:00"],
+  ["me to book a table for 3 April at 4pm", "12-31 16:00"],
+  ["me to check backup 2026-12-30 at 4pm", "12-31 16:00"],
+  ["me to plan 3 April in 2 hours", "12-31 14:17"],
   ["plan for monday at 4pm", "12-31 16:00"],
   ["me to move the meeting to friday at 4pm", "12-31 16:00"],
   ["me to plan monday on friday", "01-01 09:00"],

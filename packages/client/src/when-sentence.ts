@@ -2,9 +2,17 @@
 // text that names a day, a time or a repeat.
 import type { Repeat } from "@parley/protocol";
 import { localDate } from "./platform.ts";
+import { findDoubtfulParts } from "./when-doubts.ts";
 import { leadingWhen, surroundingWhen } from "./when-english.ts";
-import { type Expression, findExpressions, type Span, type Word } from "./when-expression.ts";
+import {
+  type Expression,
+  findExpressions,
+  findInBoth,
+  namesDay,
+  type Span,
+} from "./when-expression.ts";
 import type { When } from "./when-fixed.ts";
+import { findLostDay } from "./when-lost-day.ts";
 import { interpret } from "./when-meaning.ts";
 
 export interface TimedText {
@@ -27,10 +35,10 @@ type Reading = Omit<TypedReminder, "target">;
 
 const UNKNOWN: When = { kind: "unknown" };
 const TARGET = /^(?:(?<me>@?me)|(?<room>@room)|@[^\s']+|#(?!\d+\b)\S+)(?:\s+|$)/i;
-const ENDS_WITH_PREPOSITION = /\b(?:to|for|about|from|since)\s+$/i;
 const QUOTED = /^["“„«「]([^"“”„«»「」]*)["”“»」]$/;
 
 const overlap = (one: Span, other: Span): boolean => one.start < other.end && other.start < one.end;
+const withoutMe = (text: string): string => text.trim().replace(/^me\s+/i, "");
 const withoutTo = (text: string): string => text.replace(/^to\s+/i, "");
 const hasWordIn = ({ words }: Expression, span: Span): boolean =>
   words.some((word) => overlap(word, span));
@@ -44,7 +52,12 @@ export function readReminder(typed: string, nowMs: number, language = "en"): Typ
   const sentence = typed.trim().slice(addressed?.[0].length);
   const [base = "en"] = language.split("-");
   const reading = readSentence(sentence, nowMs, base);
-  const text = unquote(withoutTo(reading.text), base);
+  const quoted = withoutTo(reading.text);
+  const inner = QUOTED.exec(quoted)?.[1]?.trim();
+  const needsQuotes =
+    inner !== undefined &&
+    readSentence(sentence.split(quoted).join(inner), nowMs, base).unread.length > 0;
+  const text = needsQuotes ? inner : unquote(quoted, base);
   if (addressed === null || addressed.groups?.me) return { ...reading, text, target: "me" };
   return { ...reading, text, target: addressed.groups?.room ? "room" : "other" };
 }
@@ -64,27 +77,25 @@ export function readScheduledMessage(typed: string, nowMs: number): TimedText {
 /**
  * Reads a reminder for a program, which can't ask: "me in 10 minutes to call Tom", "call Ann at
  * 4pm", or with the day before the text and the time after it. The text may name other times.
+ * A text that ends with one of a command's `quotedArguments` keeps all of its words.
  */
-export function reminderOf(typed: string, nowMs: number): { when: When; rest: string } {
-  const sentence = typed.trim().replace(/^me\s+/i, "");
+export function reminderOf(
+  typed: string,
+  nowMs: number,
+  quotedArguments: readonly string[] = [],
+): { when: When; rest: string } {
+  const sentence = withoutMe(typed);
   const { when, start, end } = surroundingWhen(sentence, nowMs);
-  if (!hasLostDay(sentence, { start, end }))
-    return { when, rest: withoutTo(sentence.slice(start, end)) };
-  const whole = readSentence(sentence, nowMs, "en");
+  const text = sentence.slice(start, end);
+  const plain = { when, rest: withoutTo(text) };
+  if (start > 0 || quotedArguments.some((one) => text.endsWith(withoutMe(one)))) return plain;
+  const dayStart = findLostDay(text, sentence.slice(end).trim());
+  if (dayStart === undefined) return plain;
+  const whole = readSentence(sentence.slice(dayStart), nowMs, "en");
   if (whole.repeat) return { when: UNKNOWN, rest: withoutTo(sentence) };
-  return { when: whole.when, rest: withoutTo(whole.text) };
-}
-
-/** In "pay 3 April at 10am" the day belongs to the time, unlike in "plan for Friday at 10am". */
-function hasLostDay(sentence: string, text: Span): boolean {
-  const expressions = findExpressions(sentence, "en");
-  const closing = expressions.find(({ end }) => end > text.end)?.words ?? [];
-  const lost = closing.find((word) => namesDay(word) && overlap(word, text));
-  if (lost === undefined || closing[0]?.kind === "preposition") return false;
-  if (ENDS_WITH_PREPOSITION.test(sentence.slice(0, lost.start))) return false;
-  // In "plan Monday on Friday" the time has a day of its own.
-  const days = expressions.flatMap(({ words }) => words).filter(namesDay);
-  return lost.fields.frequency !== undefined || days.every((word) => overlap(word, text));
+  if (whole.when.kind !== "at" || whole.text !== "") return plain;
+  if (when.kind === "at" && when.atMs === whole.when.atMs) return plain;
+  return { when: whole.when, rest: withoutTo(text.slice(0, dayStart).trim()) };
 }
 
 /** `whenOf` takes "tonight at 1" for 13:00, and ignores a weekday that contradicts its date. */
@@ -96,14 +107,6 @@ function isDoubtful(sentence: string, { start, end, words }: Expression, atMs: n
   const weekday = words.find(({ fields }) => fields.weekday)?.fields.weekday;
   const hasDate = words.some(({ fields }) => fields.day);
   return hasDate && weekday !== undefined && weekday % 7 !== date.getDay();
-}
-
-function namesDay({ fields }: Word): boolean {
-  return (fields.weekday ?? fields.day ?? fields.daysAhead ?? fields.frequency) !== undefined;
-}
-
-function findInBoth(text: string, language: string): Expression[] {
-  return [...new Set([language, "en"])].flatMap((one) => findExpressions(text, one));
 }
 
 /** Drops quotation marks that only served to keep a time's words in the text. */
@@ -126,6 +129,13 @@ function readSentence(sentence: string, nowMs: number, language: string): Readin
     .filter((one) => when.kind === "at" && isDoubtful(sentence, one, when.atMs))
     .map(({ start, end }) => sentence.slice(start, end));
   if (doubtful.length > 0) return { when: UNKNOWN, text: sentence, unread: doubtful };
+  if (own && own.unread.length > 0) return own;
+  const time = [
+    { start: 0, end: span.start },
+    { start: span.end, end: sentence.length },
+  ];
+  const unread = when.kind === "at" ? findDoubtfulParts(sentence, time, language) : [];
+  if (unread.length > 0) return { when: UNKNOWN, text: sentence, unread };
   const english = { when, text: sentence.slice(span.start, span.end), unread: [] };
   if (own?.when.kind !== "at") return english;
   if (when.kind !== "at") return own;
@@ -155,7 +165,9 @@ function readExpression(
   const isCut = ({ start, end }: Span): boolean => start < expression.start || end > expression.end;
   const ownWords = findExpressions(sentence, spoken).flatMap(({ words }) => words);
   if (ownWords.some(isCut) || findExpressions(text, "en").length > 0) return undefined;
-  return { ...meaning, text, unread: [], needsConfirmation: true };
+  const unread = findDoubtfulParts(sentence, [expression], spoken);
+  if (unread.length > 0) return { when: UNKNOWN, text: sentence, unread };
+  return { ...meaning, text, unread, needsConfirmation: true };
 }
 
 /** The expressions without a meaning. If each has one, they contradict each other. */

@@ -47,7 +47,7 @@ const IN_ALL_LANGUAGES = {
   read: "(?<hour>[0-9]{1,2}):{minute}, {year}-{monthNumber}-{day}, {weekday}",
   unread: `{fullMonth}, {count}${WORD_BOUNDARY} ?{unit}, [0-9]{1,2}/[0-9]{1,2}(/[0-9]{2,4})?,
     (?<![0-9][.]){digits}[.]{digits}[.](?![0-9]), [a-z]+/{city}`,
-  qualifiers: `{short}, [0-9]{1,2}([.:-][0-9]{1,4}){0,2}, [012]?[0-9][03]0, 20[0-9]{2}, p[.]?m,
+  qualifiers: `{short}[.]?, [0-9]{1,2}([.:-][0-9]{1,4}){0,2}, [012]?[0-9][03]0, 20[0-9]{2}, p[.]?m,
     [+-][0-9]{2}:?[0-9]{2}, utc, gmt, [cemp][ds]t, ces?t, mes?z, [bijk]st, brt, ae[ds]t, eest, msk, sgt,
     (?<={weekday}s? ?)[–-](?= ?{weekday})`,
 };
@@ -64,7 +64,7 @@ export function fold(text: string): string {
     .replaceAll("ة", "ه");
 }
 
-const toList = (forms = ""): string[] => (forms === "" ? [] : fold(forms).split(/,\s+/));
+export const toList = (forms = ""): string[] => (forms === "" ? [] : fold(forms).split(/,\s+/));
 const toPattern = (word: string): string => fold(word.toLowerCase()).replaceAll(".", "[.]?");
 
 function namesIn(language: string, forms: TimeForms): Names {

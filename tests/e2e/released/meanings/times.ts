@@ -40,6 +40,11 @@ const note = oneOf(
   "tea|call Ann|to call Tom|#12|a second opinion|3 things|run 5 minutes",
   "morning run|noon meeting|friday report|May is away|pm review|at home",
 );
+/** These end with words that could belong to a time after them. */
+const noteEndingInDay = oneOf(
+  "prepare Black Friday|send Engineering Weekly|join the daily|read USA Today",
+  "watch Every Day|plan Mondays|book a table for 3 April",
+);
 
 export interface TimedInput extends Input {
   readonly now: string;
@@ -130,6 +135,7 @@ export const reminders: Reader<TimedInput> = {
         joined(day, " ", note, " ", clock),
         joined(oneOf("||me "), time, " ", note),
         joined(oneOf("|me "), note, " ", time),
+        joined("me to ", noteEndingInDay, " ", clock),
       ),
     ),
   read(inputs, release) {

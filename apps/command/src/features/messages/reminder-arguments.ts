@@ -25,11 +25,17 @@ export function readReminderArguments(
   const line = [first, ...words].join(" ");
   const strict = readReminder(line, nowMs);
   if (when.kind === "unknown" && strict.target === "me") return strict;
+  const hasTimeInText = namesFurtherTime(line, text, strict) && !words.some(isQuoted);
+  return { when, text, unread: [], hasTimeInText };
+}
+
+/** Whether the `strict` reading of `line` finds words of a time in what was taken as `text`. */
+function namesFurtherTime(line: string, text: string, strict: TypedReminder): boolean {
   const time = line.replace(text, "");
-  const differs =
+  return (
     strict.unread.some((part) => !time.includes(part)) ||
-    (strict.needsConfirmation === true && strict.text !== text);
-  return { when, text, unread: [], hasTimeInText: differs && !words.some(isQuoted) };
+    (strict.needsConfirmation === true && strict.text !== text)
+  );
 }
 
 /** Without quotes, a time goes on in the next arguments. An argument with spaces is text. */
@@ -43,7 +49,8 @@ function splitArguments(
     const { when, rest } = leadingWhen([first, ...words.slice(0, count)].join(" "), nowMs);
     if (when.kind !== "unknown" && rest === "") return { when, rest: words.slice(count).join(" ") };
   }
-  return reminderOf([first, ...words].join(" "), nowMs);
+  const all = [first, ...words];
+  return reminderOf(all.join(" "), nowMs, all.filter(isQuoted));
 }
 
 /** Whether one argument is a whole reminder, as "in 10 minutes to call Tom" is. */
@@ -53,10 +60,17 @@ export function hasTimeAndText(sentence: string): boolean {
 }
 
 /** A script that pipes /remind into the chat can't be asked either. */
-export function readPipedReminder(line: string, nowMs: number): TypedReminder {
+export function readPipedReminder(line: string, nowMs: number): TypedReminder & ReminderArguments {
   const { when, rest: text } = reminderOf(line, nowMs);
-  if (when.kind === "unknown") return readReminder(line, nowMs);
-  return { when, text, unread: [], target: "me" };
+  const strict = readReminder(line, nowMs);
+  if (when.kind === "unknown") return strict;
+  return {
+    when,
+    text,
+    unread: [],
+    target: "me",
+    hasTimeInText: namesFurtherTime(line, text, strict),
+  };
 }
 
 export function readPipedMessage(line: string, nowMs: number): TimedText {

@@ -187,6 +187,8 @@ export const slashCommands = [
       else await client.call("addReminder", { dueAtMs, text });
       const what = roomId === 0 ? "reminder" : "reminder to this room";
       out.note(`${what} set for ${repeat ? describeRepeat(repeat) : said}; see /later`);
+      if ("hasTimeInText" in typed && typed.hasTimeInText)
+        printLines([TIME_IN_TEXT], process.stderr);
     },
   ),
 
