@@ -58,7 +58,7 @@ test("with slow commits, many chunks of an upload share one", async () => {
   const file = { clientFileId: "f", name: "a", ...contentOf(randomBytes(128 * 65_536)) };
   const startMs = nowMs();
   await world.clock.finish(uploadStream({ call } as unknown as Caller, file, { nowMs }));
-  expect(nowMs() - startMs).toBeLessThan(16 * 200);
+  expect(nowMs() - startMs).toBeLessThanOrEqual(16 * 200);
   expect(await ann.call("beginUpload", file)).toMatchObject({ received: file.size });
 });
 

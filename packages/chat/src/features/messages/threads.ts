@@ -10,6 +10,7 @@ import {
   ParleyError,
   ThreadMarker,
   ThreadSummary,
+  untranslated,
 } from "@parley/protocol";
 import { NO_BYTES } from "../../bytes.ts";
 import { checkRoomAndSeq, ensure } from "../../checks.ts";
@@ -409,7 +410,7 @@ export const THREADS_FEATURE: Feature = {
   operations: [followThread, markThreadUnread, thread],
   tables: [
     erasedWithAccount(FOLLOWS, STATE_VERSION_0_3_0),
-    notSweptWithRoom(FOLLOWS, "It holds only numbers."),
+    notSweptWithRoom(FOLLOWS, untranslated("It holds only numbers.").english),
   ],
   catchUp: ({ rows, account, after }) => [followChanges(rows, account.id, after)],
 };
