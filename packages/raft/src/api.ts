@@ -232,7 +232,7 @@ export interface RawNodeApi {
   /** That member's disk has lost entries, so the leader must find out again what it has. */
   forgetMatch(id: NodeId): void;
   /**
-   * Takes back entries that this member's own disk has lost. Ignored unless the log ends at `after`
+   * Appends entries from a peer's log, to repair damage. Ignored unless the log ends at `after`
    * and no leader is known, who would be the one to send them.
    */
   restoreEntries(after: EntryId, entries: readonly Entry[]): void;

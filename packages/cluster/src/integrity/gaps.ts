@@ -1,11 +1,13 @@
 // A log with a gap in its middle needs no leader to be repaired: any peer that has the missing
 // entries can supply them. So servers with damage in different places repair each other.
+// A peer that has compacted those entries takes what lies behind the gap instead, and can lead.
 import type { LogReach, RaftMessage } from "@parley/protocol";
-import { makeMessage, type RawNode } from "@parley/raft";
+import { type Entry, entrySize, makeMessage, type RawNode } from "@parley/raft";
 import { encodeMessage, messageFromWire } from "../peers/raft-messages.ts";
 import type { LogPosition, LogState } from "../ports.ts";
 import { continuation } from "../positions.ts";
 import type { LogCache } from "../replication/log-cache.ts";
+import { endOf } from "./mend.ts";
 
 const ANSWER_BYTES_MAX = 256 * 1024;
 
@@ -26,7 +28,30 @@ export function gapFor(log: LogCache, asker: LogReach): Uint8Array | undefined {
   const term = doubt?.wantedTerm ?? 0;
   if (last <= index || log.term(last) !== term || log.term(index) !== logTerm) return undefined;
   const entries = log.entries(index + 1, last + 1, ANSWER_BYTES_MAX);
-  if (typeof entries === "string") return undefined;
+  return typeof entries === "string" ? undefined : answer(asker, term, entries);
+}
+
+/**
+ * An encoded RaftMessage with the salvage that continues a peer's log. It ends before a change of
+ * membership, which is safe to add only together with the commit index that its leader sent.
+ */
+export function salvageFor(
+  salvage: LogState["salvage"] = [],
+  peer: LogReach,
+): Uint8Array | undefined {
+  const entries: Entry[] = [];
+  let bytes = 0;
+  for (const entry of continuation(salvage, endOf(peer))) {
+    if (entry.type !== "EntryNormal" || bytes >= ANSWER_BYTES_MAX) break;
+    entries.push(entry);
+    bytes += entrySize(entry);
+  }
+  const last = entries.at(-1);
+  return last && answer(peer, last.term, entries);
+}
+
+function answer(peer: LogReach, term: number, entries: readonly Entry[]): Uint8Array {
+  const { lastIndex: index, lastTerm: logTerm } = peer;
   return encodeMessage(
     makeMessage({ type: "MsgApp", from: 0, to: 0, term, index, logTerm, entries }),
   );

@@ -1,5 +1,12 @@
-import { type LogDoubt, LogReach, messageOf, PeerFrame } from "@parley/protocol";
-import { makeMessage, NO_BYTES } from "@parley/raft";
+import {
+  type LogDoubt,
+  LogReach,
+  messageOf,
+  PeerFrame,
+  PeerFrameFields,
+  RaftMessage,
+} from "@parley/protocol";
+import { type Entry, makeMessage, NO_BYTES } from "@parley/raft";
 import { describe, expect, test } from "vitest";
 import { runningDriver } from "../../test/support/running-driver.ts";
 import type { Doubt, LogState } from "../ports.ts";
@@ -105,6 +112,57 @@ describe("P9: a damaged log", () => {
     const { meet, verdicts } = await member({ doubt: DAMAGE });
     meet(2, 12, { acknowledged: 12 });
     expect(verdicts).toEqual([]);
+  });
+});
+
+describe("P7: a peer that has compacted the entries of a gap", () => {
+  type Member = Awaited<ReturnType<typeof member>>;
+  const entry = (index: number, more: Partial<Entry> = {}): Entry => ({
+    type: "EntryNormal",
+    term: 5,
+    index,
+    data: NO_BYTES,
+    ...more,
+  });
+
+  /** Each takes the other for member 2. */
+  function deliver(from: Member, to: Member) {
+    for (const { field, bytes } of from.queued.splice(0)) {
+      const isGap = field === PeerFrameFields.gap;
+      const fields = isGap ? { gap: RaftMessage.decode(bytes) } : { reach: LogReach.decode(bytes) };
+      to.integrity.receive(2, messageOf(PeerFrame, fields));
+    }
+  }
+
+  /** The peer's log ends at entry 10, and the damaged one has lost entry 9. */
+  async function peersEndAfterRepair(salvage: Entry[], doubt?: Doubt) {
+    const damaged = await member({ doubt: { ...DAMAGE, needed: 12 }, salvage: [salvage] });
+    const hardState = { term: 5, vote: 0, commit: 10 };
+    const peer = await member({ doubt, hardState, compactedIndex: 10, lastIndex: 10 });
+    for (const one of [damaged, peer]) {
+      one.up.add(2);
+      one.run(300);
+    }
+    deliver(damaged, peer);
+    deliver(peer, damaged);
+    deliver(damaged, peer);
+    return peer.driver.raft.lastIndex;
+  }
+
+  test.each([
+    ["after a power cut", POWER_CUT],
+    ["with an intact log", undefined],
+  ])("takes the entries behind it, %s", async (_, doubt) => {
+    expect(await peersEndAfterRepair([entry(10), entry(11), entry(12)], doubt)).toBe(12);
+  });
+
+  test("takes none that follow another entry than its last", async () => {
+    expect(await peersEndAfterRepair([entry(10, { term: 4 }), entry(11), entry(12)])).toBe(10);
+  });
+
+  test("takes no change of membership", async () => {
+    const change = entry(12, { type: "EntryConfChangeV2" });
+    expect(await peersEndAfterRepair([entry(10), entry(11), change, entry(13)])).toBe(11);
   });
 });
 

@@ -33,7 +33,7 @@ import type { LogCache } from "../replication/log-cache.ts";
 import { Interval } from "../time/timers.ts";
 import { Doubter, type Electorate, hasHeardAll, newerVoters } from "./doubt.ts";
 import { forkBetween, HELLO_SPANS_MAX, type Log, Standoffs } from "./forks.ts";
-import { fillGap, gapFor, wantedOf } from "./gaps.ts";
+import { fillGap, gapFor, salvageFor, wantedOf } from "./gaps.ts";
 import { completed, extended, forkOf, type History, historyOf, SPANS_MAX } from "./history.ts";
 import { endOf } from "./mend.ts";
 import type { Repairs } from "./repairs.ts";
@@ -281,17 +281,29 @@ export class Integrity {
     }
     if (reach !== undefined) {
       this.#heard(peerId, reach);
-      const entries = gapFor(this.#node.cache, reach);
-      if (entries !== undefined) this.#node.mesh.to(peerId)?.queue(PeerFrameFields.gap, entries);
+      this.#answer(peerId, reach);
       this.#driver.schedulePump();
     }
-    if (gap !== undefined && this.#doubter !== undefined) {
+    if (gap !== undefined) {
       const from = this.#raft.lastIndex + 1;
       this.#driver.run(() => fillGap(this.#raft, gap, this.#opened.salvage));
       const to = this.#raft.lastIndex;
       if (to >= from)
         this.#node.logger.info({ event: "repair", from, to }, "took entries from a peer");
     }
+  }
+
+  #answer(peerId: number, reach: LogReach): void {
+    const salvage = this.#doubter && this.#opened.salvage;
+    const entries = gapFor(this.#node.cache, reach) ?? salvageFor(salvage, reach);
+    if (entries !== undefined) this.#node.mesh.to(peerId)?.queue(PeerFrameFields.gap, entries);
+    // The peer's salvage may continue this log. A node in doubt tells its end anyway.
+    else if (reach.doubt?.wantedIndex && this.#doubter === undefined) this.#tellReach(peerId);
+  }
+
+  #tellReach(peerId: number): void {
+    const link = this.#node.mesh.to(peerId);
+    link?.queue(PeerFrameFields.reach, encode(LogReach, this.#reachFor(peerId)));
   }
 
   #heard(raftId: number, reach: LogReach): void {
@@ -367,9 +379,7 @@ export class Integrity {
     this.#doubter.wait(elapsedMs, canElect);
     const isOver = this.#endDoubtIfOver();
     if (!isOver && (this.#raft.lead !== 0 || !this.#telling.isDue(clock))) return;
-    for (const peerId of mesh.peerIds) {
-      mesh.to(peerId)?.queue(PeerFrameFields.reach, encode(LogReach, this.#reachFor(peerId)));
-    }
+    for (const peerId of mesh.peerIds) this.#tellReach(peerId);
   }
 
   #endDoubtIfOver(): boolean {

@@ -43,7 +43,7 @@ export async function runningDriver(found: Partial<LogState> = {}) {
     ...{ compactedIndex: 8, compactedTerm: 5, lastIndex: 8, lastTerm: 5 },
     ...{ dataFloor: 0, age: { index: 0, ageMs: 0 }, ...found },
   };
-  const cache = await LogCache.load(logStore, log, THREE, 8, 1_000, {
+  const cache = await LogCache.load(logStore, log, THREE, log.compactedIndex, 1_000, {
     ...{ onLoaded() {}, onFailed() {}, onDamaged() {} },
     snapshot: () => "unavailable",
   });
@@ -62,14 +62,31 @@ export async function runningDriver(found: Partial<LogState> = {}) {
   };
   /** The peers that are connected. */
   const up = new Set<number>();
-  const mesh = { peerIds: [2, 3], isUp: (raftId: number) => up.has(raftId), to() {} };
-  const node = fakeNode({ members, mesh, applied: 8, cache, integrity, tuning, ports });
+  /** What it has told them, besides the core's messages. */
+  const queued: { to: number; field: unknown; bytes: Uint8Array }[] = [];
+  const linkTo = (to: number) => ({
+    queue: (field: unknown, bytes: Uint8Array) => queued.push({ to, field, bytes }) > 0,
+  });
+  const mesh = {
+    peerIds: [2, 3],
+    isUp: (raftId: number) => up.has(raftId),
+    to: (raftId: number) => (up.has(raftId) ? linkTo(raftId) : undefined),
+  };
+  const node = fakeNode({
+    members,
+    mesh,
+    applied: log.compactedIndex,
+    cache,
+    integrity,
+    tuning,
+    ports,
+  });
   const sent: Message[] = [];
   const driver = new Driver(node, { send: (message) => sent.push(message), flush() {} });
   integrity.attach(node, driver);
   driver.start();
   return {
-    ...{ driver, integrity, up, sent, verdicts, doubts, warnings },
+    ...{ driver, integrity, up, sent, queued, verdicts, doubts, warnings },
     /** What a crash at this moment would leave of them. */
     notes: () => notes,
     /** Time goes on, and no timer fires. */
