@@ -135,10 +135,11 @@ describe("P7: a peer that has compacted the entries of a gap", () => {
   }
 
   /** The peer's log ends at entry 10, and the damaged one has lost entry 9. */
-  async function peersEndAfterRepair(salvage: Entry[], doubt?: Doubt) {
+  async function peersEndAfterRepair(salvage: Entry[], doubt?: Doubt, isWitness = false) {
     const damaged = await member({ doubt: { ...DAMAGE, needed: 12 }, salvage: [salvage] });
     const hardState = { term: 5, vote: 0, commit: 10 };
     const peer = await member({ doubt, hardState, compactedIndex: 10, lastIndex: 10 });
+    if (isWitness) damaged.witnesses.add(2);
     for (const one of [damaged, peer]) {
       one.up.add(2);
       one.run(300);
@@ -158,6 +159,10 @@ describe("P7: a peer that has compacted the entries of a gap", () => {
 
   test("takes none that follow another entry than its last", async () => {
     expect(await peersEndAfterRepair([entry(10, { term: 4 }), entry(11), entry(12)])).toBe(10);
+  });
+
+  test("takes none if it is a witness", async () => {
+    expect(await peersEndAfterRepair([entry(10), entry(11), entry(12)], POWER_CUT, true)).toBe(10);
   });
 
   test("takes no change of membership", async () => {

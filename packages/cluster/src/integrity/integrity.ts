@@ -47,7 +47,7 @@ interface Needs {
   readonly logger: Logger;
   readonly ports: Pick<ClusterPorts, "logStore" | "random" | "onFatal">;
   readonly cache: LogCache;
-  readonly members: Pick<Members, "raftId" | "membership" | "nodeIdOf">;
+  readonly members: Pick<Members, "raftId" | "membership" | "nodeIdOf" | "isWitness">;
   readonly mesh: Pick<PeerMesh, "peerIds" | "isUp" | "to">;
 }
 
@@ -294,7 +294,9 @@ export class Integrity {
   }
 
   #answer(peerId: number, reach: LogReach): void {
-    const salvage = this.#doubter && this.#opened.salvage;
+    // A witness could lead with the salvage, but has no snapshot to repair this node with.
+    const offers = this.isInDoubt && !this.#node.members.isWitness(peerId);
+    const salvage = offers ? this.#opened.salvage : [];
     const entries = gapFor(this.#node.cache, reach) ?? salvageFor(salvage, reach);
     if (entries !== undefined) this.#node.mesh.to(peerId)?.queue(PeerFrameFields.gap, entries);
     // The peer's salvage may continue this log. A node in doubt tells its end anyway.

@@ -54,10 +54,11 @@ export async function runningDriver(found: Partial<LogState> = {}) {
     throw error;
   };
   const ports = { clock, random: { int: () => 0 }, logStore, logger, onFatal };
+  const witnesses = new Set<number>();
   const members = {
     membership: { nextRaftId: 4 },
     raftId: 1,
-    isWitness: () => false,
+    isWitness: (raftId: number) => witnesses.has(raftId),
     nodeIdOf: (raftId: number) => raftId,
   };
   /** The peers that are connected. */
@@ -86,7 +87,7 @@ export async function runningDriver(found: Partial<LogState> = {}) {
   integrity.attach(node, driver);
   driver.start();
   return {
-    ...{ driver, integrity, up, sent, queued, verdicts, doubts, warnings },
+    ...{ driver, integrity, up, witnesses, sent, queued, verdicts, doubts, warnings },
     /** What a crash at this moment would leave of them. */
     notes: () => notes,
     /** Time goes on, and no timer fires. */
