@@ -87,7 +87,15 @@ export async function runningDriver(found: Partial<LogState> = {}) {
   integrity.attach(node, driver);
   driver.start();
   return {
-    ...{ driver, integrity, up, witnesses, sent, queued, verdicts, doubts, warnings },
+    driver,
+    integrity,
+    up,
+    witnesses,
+    sent,
+    queued,
+    verdicts,
+    doubts,
+    warnings,
     /** What a crash at this moment would leave of them. */
     notes: () => notes,
     /** Time goes on, and no timer fires. */
