@@ -39,6 +39,8 @@ interface Remembered {
   clusterId: string;
   seenRevision: number;
   cursor: number;
+  /** The page saves them too. The configured servers may all have lost their disks. */
+  nodes: readonly string[];
 }
 
 export class ClientHost {
@@ -60,6 +62,7 @@ export class ClientHost {
     clusterId: "",
     seenRevision: 0,
     cursor: 0,
+    nodes: [],
   };
   process: VirtualProcess | undefined;
   sdk: ParleyClient | undefined;
@@ -112,7 +115,7 @@ export class ClientHost {
     const clock = new ProcessClock(this.#machine, scheduler, process);
     const quiet = this.random.chance(0.5);
     const sdk = new ParleyClient({
-      servers: this.random.shuffled(this.#world.servers),
+      servers: [...this.random.shuffled(this.#world.servers), ...remembered.nodes],
       transport: clientTransport(this.#world.network, this.name, process),
       outbox: this.#outbox,
       token: remembered.token,
@@ -181,6 +184,7 @@ export class ClientHost {
     const { coverage, history, trace } = this.#world;
     coverage.add("client-crashes");
     trace.add(this.name, "is killed");
+    this.#remembered.nodes = this.sdk?.state.nodes ?? [];
     process.kill();
     this.sdk = undefined;
     this.screen = undefined;
