@@ -341,6 +341,10 @@ test.each(["a\n\n\n\nb", "- a\n\n\nb", "> a\n\n> b", "a\n\n---\n\nb"])(
   },
 );
 
+test.each(["a\n` `\nb", "a\n[ ](https://a.example/)\nb"])("%j has no empty line", (body) => {
+  expect(parse(new Typist({ body, exact: true }).message)).toEqual(parse({ body, exact: true }));
+});
+
 test("any draft replaces any other, and a sent message leaves what follows it", () => {
   const property = fc.property(messages, messages, (one, other) => {
     const { state } = new Typist(one);

@@ -20,9 +20,13 @@ export function toMessage(doc: Node): MessageText {
 }
 
 export function isBlank(block: Node | undefined): boolean {
-  return (
-    block?.type === nodes.line && block.children.every((node) => /^[ \t]*$/.test(node.textContent))
-  );
+  const isSpace = (node: Node) => !showsSpaces(node) && /^[ \t]*$/.test(node.textContent);
+  return block?.type === nodes.line && block.children.every(isSpace);
+}
+
+/** Readers see a space in code or in a link. */
+function showsSpaces(node: Node): boolean {
+  return node.marks.some(({ type }) => type === marks.code || type === marks.a);
 }
 
 /** The children of `parent`, with the lines of each paragraph together. */
@@ -96,8 +100,7 @@ function joinLines(lines: readonly Node[]): Syntax[] {
 /** Nobody sees that a space at a phrase's edge is bold, and only an exact message could say it. */
 function trimEmphasis(node: Node, at: number, all: readonly Node[]): Node[] {
   const { text } = node;
-  if (!text || node.marks.length === 0) return [node];
-  if (marks.code.isInSet(node.marks) || marks.a.isInSet(node.marks)) return [node];
+  if (!text || node.marks.length === 0 || showsSpaces(node)) return [node];
   const sharedWith = (other?: Node) =>
     node.marks.filter((mark) => mark.isInSet(other?.marks ?? []));
   const end = text.trimEnd().length;
