@@ -304,6 +304,14 @@ function live(entry: AppliedEntry, accessCache: AccessCache, accountId: number):
     .map(({ event }) => Event.decode(event));
 }
 
+/** The profiles that these entries have changed, as last told to everybody. */
+function changedProfiles(entries: readonly AppliedEntry[]): Map<number, unknown> {
+  const everybody = new Subscriber(0);
+  for (const { audience, event } of entries.flatMap((entry) => entry.deliveries))
+    if (audience.kind === "everyone") everybody.see(Event.decode(event));
+  return everybody.profiles;
+}
+
 test("P5: a cache caught up from any revision, in pages of any size, equals one kept live", () => {
   const sizes = fc.constantFrom(1, 60, 500, 1_000_000);
   fc.assert(
@@ -314,7 +322,9 @@ test("P5: a cache caught up from any revision, in pages of any size, equals one 
       const splitAt = at % commands.length;
       const always = [1, 2, 3, 4].map((id) => new Subscriber(id));
       const resumed = [1, 2, 3, 4].map((id) => new Subscriber(id));
-      for (const entry of machine.apply(asEntries(commands)).entries) {
+      const { entries } = machine.apply(asEntries(commands));
+      const changed = changedProfiles(entries.filter(({ index }) => index > splitAt));
+      for (const entry of entries) {
         accessCache.advance(entry.index, entry.changes);
         for (const subscriber of always) {
           for (const event of live(entry, accessCache, subscriber.accountId)) subscriber.see(event);
@@ -334,8 +344,11 @@ test("P5: a cache caught up from any revision, in pages of any size, equals one 
         const { accountId } = subscriber;
         if (accessCache.account(accountId)?.deleted !== false) continue;
         const events = catchUp(reader, accountId, splitAt, bytesMax);
+        // P12: a guest catches up on the people it knows now, not on those it knew at the time.
+        const known = [...changed].filter(([id]) => accessCache.knows(accountId, id));
+        const profiles = new Map([...subscriber.profiles, ...known]);
         for (const event of events) subscriber.see(event);
-        expect(subscriber).toEqual(always[i]);
+        expect(subscriber).toEqual({ ...always[i], profiles });
         const counted = reader.ask(unreadAtSignIn, { accountId });
         expect(counted.rooms).toEqual(always[i]?.counts());
         expect(subscriber.counts()).toEqual(always[i]?.counts());
