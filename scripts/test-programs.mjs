@@ -78,9 +78,10 @@ if (wanted.length > 0) {
       process.on("exit", () => rmSync(POLICY));
       process.on("SIGINT", () => process.exit(1));
     }
-    for (const service of SERVICES.filter((name) => !has(name))) {
-      process.on("exit", () => has(service) && spawnSync("systemctl", ["disable", service]));
-    }
+    const absent = SERVICES.filter((name) => !has(name));
+    process.on("exit", () => {
+      for (const service of absent) if (has(service)) spawnSync("systemctl", ["disable", service]);
+    });
     // An update that fails may leave lists that are good enough.
     apt("update", "-qq");
   }
