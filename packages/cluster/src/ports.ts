@@ -77,7 +77,7 @@ export interface Doubt {
   readonly had: LogPosition;
   /** Entries up to this index were committed, or some are still readable. */
   readonly needed: number;
-  /** The node's term at the time. Nothing of a later term is in doubt. */
+  /** The term on the disk at the time. Only a disk that lies about syncs had a later one. */
   readonly term: number;
   readonly tail: Tail;
 }

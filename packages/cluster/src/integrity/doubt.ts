@@ -36,7 +36,7 @@ export class Doubter {
     return this.doubt.tail === "lost" || isBefore(end, this.doubt.had);
   }
 
-  /** Whether a log that ends there has all that this one can have had. */
+  /** Whether a log that ends there has all that this one can have had up to its stored term. */
   isCoveredBy(end: LogPosition): boolean {
     const { tail, term } = this.doubt;
     return end.term > term || (tail === "known" && !this.lacks(end));
@@ -54,12 +54,16 @@ export class Doubter {
 
   /** Whether a server whose log ends there may be helped to lead, this one included. */
   allows(candidate: LogPosition, electorate: Electorate): boolean {
-    if (this.isCoveredBy(candidate) || isVouchedFor(candidate, electorate)) return true;
+    if (isVouchedFor(candidate, electorate)) return true;
+    const isCovered = this.isCoveredBy(candidate);
+    // A write cache can lose a new term together with its entries, so a later term is no proof.
+    const isPowerCut = this.doubt.tail === "unchecked" || this.doubt.tail === "torn";
+    if (isCovered && !isPowerCut) return true;
     const others = reachesOf(electorate);
     const isLongest = others.every((reach) => !reach || !isBefore(candidate, endOf(reach)));
     if (isLongest && hasHeardAll(electorate)) {
       // Nothing better can come. But giving up what is committed or readable takes a person.
-      if (candidate.index < this.needed(electorate)) return false;
+      if (!isCovered && candidate.index < this.needed(electorate)) return false;
       if (this.lacks(candidate)) {
         this.#warn(`no server has what followed entry ${candidate.index} in this damaged log`);
       }
@@ -94,16 +98,20 @@ export function hasHeardAll(electorate: Electorate): boolean {
 
 /**
  * The voters besides `raftId`, as each peer with a longer log knows them. This node's own list may
- * still have servers that are gone for good, so that it would never see a majority.
+ * still have servers that are gone for good, so that it would never see a majority. A peer in a
+ * joint configuration names no voters. If its log is of a later term, it stands for them.
  */
 export function newerVoters(
   raftId: number,
   end: LogPosition,
   reaches: Electorate["reaches"],
 ): number[][] {
-  return [...reaches.values()]
-    .filter((reach) => isBefore(end, endOf(reach)) && reach.voters.includes(raftId))
-    .map(({ voters }) => voters.filter((one) => one !== raftId));
+  return [...reaches].flatMap(([peerId, reach]) => {
+    const { voters, lastTerm } = reach;
+    if (voters.length === 0) return lastTerm > end.term ? [[peerId]] : [];
+    const isNewer = isBefore(end, endOf(reach)) && voters.includes(raftId);
+    return isNewer ? [voters.filter((one) => one !== raftId)] : [];
+  });
 }
 
 /** Every majority with this node also holds an intact voter whose log the candidate's covers. */

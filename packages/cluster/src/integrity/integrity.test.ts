@@ -71,6 +71,24 @@ describe("P9: after a power cut", () => {
     expect(wouldElect(9)).toBe(false);
   });
 
+  test.each([
+    ["a voter that it knows", 2, [1, 2, 3]],
+    ["a new voter, during a joint change", 4, []],
+  ])("a later term, which it may have forgotten, is no proof: %s", async (_, raftId, voters) => {
+    const { integrity, meet, run } = await member({ doubt: POWER_CUT });
+    meet(raftId, 9, { term: 6, lastTerm: 6, voters });
+    run(DOUBT_MS - 100);
+    expect(integrity.mayElect({ index: 9, term: 6 })).toBe(false);
+    run(200);
+    expect(integrity.mayElect({ index: 9, term: 6 })).toBe(true);
+  });
+
+  test("P6: readable entries that a later term has replaced block no election", async () => {
+    const { integrity, meet } = await member({ doubt: { ...DAMAGE, tail: "torn" } });
+    for (const raftId of [2, 3]) meet(raftId, 9, { term: 6, lastTerm: 6, doubt: IN_DOUBT });
+    expect(integrity.mayElect({ index: 9, term: 6 })).toBe(true);
+  });
+
   test("it does not campaign for a term that it may have led and forgotten", async () => {
     const { driver, meet, run, sent } = await member({ doubt: POWER_CUT });
     meet(2, 8, { term: 6 });

@@ -21,8 +21,8 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: DOUBT,
-        search: "if (this.isCoveredBy(candidate) || ",
-        replacement: "if (this.isCoveredBy(candidate) || !this.lacks(candidate) || ",
+        search: "if (isVouchedFor(",
+        replacement: "if (!this.lacks(candidate) || isVouchedFor(",
       },
     ],
     caughtBy: A_LOSS,
