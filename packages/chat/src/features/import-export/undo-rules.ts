@@ -86,7 +86,10 @@ export function keepsKeys(rows: Rows, account: AccountRow, scope: Scope): boolea
   if (importsIgnoreAccess(rows.meta) || isInUse(account)) return false;
   return rows.memberRowsOf(account.id).some(({ roomId, banned }) => {
     const room = banned ? rows.room(roomId) : undefined;
-    return room?.deleted === false && (!wasImported(rows, roomId) || roomStays(rows, room, scope));
+    if (room === undefined || room.deleted) return false;
+    // All imports are undone newest first. Until an older room's turn, a message can make it stay.
+    const isUndoneLater = scope === "all" && roomId < account.id;
+    return isUndoneLater || !wasImported(rows, roomId) || roomStays(rows, room, scope);
   });
 }
 
