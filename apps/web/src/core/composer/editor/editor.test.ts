@@ -413,6 +413,7 @@ test("a paste between two words keeps its words, numbers and line ends, in eithe
 test.each([
   ["{bold}/dm ann a secret", "/dm ann **a secret**"],
   ["\n/dm @ann, @bob hi{Mod-a}{italic}", "/dm @ann, @bob _hi_"],
+  ["{code} {code}\n/dm ann a secret", "/dm ann a secret"],
   ["/d{bold}m ann{bold} hi", "/dm ann hi"],
   ["{bold}/deploy *a* b", "/deploy *a* b"],
   ["{bold}/help", "/help"],

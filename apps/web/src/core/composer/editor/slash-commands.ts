@@ -5,7 +5,7 @@ import { Transform } from "prosemirror-transform";
 import { isLiteralCommand } from "./inline-rules.ts";
 import { marks, nodes } from "./schema.ts";
 import { toDocument, toLines } from "./to-document.ts";
-import { isBlank, toMessage } from "./to-message.ts";
+import { toMessage } from "./to-message.ts";
 import { toText } from "./to-text.ts";
 
 /** With the recipients of `/dm`. */
@@ -23,7 +23,9 @@ export function toCommandOrDocument(text: MessageText): Node {
 }
 
 export function toCommandOrMessage(doc: Node): MessageText {
-  const index = doc.children.findIndex((block) => !isBlank(block));
+  const index = doc.children.findIndex(
+    (block) => block.type !== nodes.line || block.textContent.trim() !== "",
+  );
   const line = doc.maybeChild(index);
   if (!line || !canBeginCommand(line)) return toMessage(doc);
   const [command] = COMMAND.exec(line.textBetween(0, line.content.size, "", "@")) ?? [];
