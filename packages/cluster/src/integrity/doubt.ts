@@ -18,12 +18,16 @@ export interface Electorate {
   readonly halves: readonly (readonly number[])[];
   /** What each server last said of its log. */
   readonly reaches: ReadonlyMap<number, LogReach>;
+  /** How many servers it is connected to, voters or not. */
+  readonly peersUp: number;
 }
 
 export class Doubter {
   doubt: Doubt;
   readonly #logger: Logger;
   #waitedMs = 0;
+  /** The most peers that were connected at once, and how long ago that number last rose. */
+  #peak = { peersUp: 0, agoMs: 0 };
   #hasWarned = false;
 
   constructor(doubt: Doubt, logger: Logger) {
@@ -42,9 +46,11 @@ export class Doubter {
     return end.term > term || (tail === "known" && !this.lacks(end));
   }
 
-  /** Time passes only while an election is possible: waiting alone proves nothing. */
-  wait(elapsedMs: number, canElect: boolean): void {
+  /** Waiting alone proves nothing, so only time among peers counts. */
+  wait(elapsedMs: number, canElect: boolean, peersUp: number): void {
     this.#waitedMs = canElect ? this.#waitedMs + elapsedMs : 0;
+    if (peersUp > this.#peak.peersUp) this.#peak = { peersUp, agoMs: 0 };
+    else if (this.#peak.peersUp > 0) this.#peak.agoMs += elapsedMs;
   }
 
   /** A longer log has turned up, and needs time to win. */
@@ -69,7 +75,12 @@ export class Doubter {
       }
       return true;
     }
-    if (this.lacks(candidate) || this.#waitedMs < (isLongest ? 1 : 2) * DOUBT_MS) return false;
+    if (this.lacks(candidate)) return false;
+    const hasWaited = this.#waitedMs >= (isLongest ? 1 : 2) * DOUBT_MS;
+    // A later term may have voters that this node doesn't know, so it may never see a majority.
+    const havePeersSettled =
+      electorate.peersUp <= this.#peak.peersUp && this.#peak.agoMs >= 2 * DOUBT_MS;
+    if (!hasWaited && !(isCovered && havePeersSettled)) return false;
     this.#warn("after a power cut, the reachable servers can't vouch for this log's last writes");
     return true;
   }
@@ -98,20 +109,16 @@ export function hasHeardAll(electorate: Electorate): boolean {
 
 /**
  * The voters besides `raftId`, as each peer with a longer log knows them. This node's own list may
- * still have servers that are gone for good, so that it would never see a majority. A peer in a
- * joint configuration names no voters. If its log is of a later term, it stands for them.
+ * still have servers that are gone for good, so that it would never see a majority.
  */
 export function newerVoters(
   raftId: number,
   end: LogPosition,
   reaches: Electorate["reaches"],
 ): number[][] {
-  return [...reaches].flatMap(([peerId, reach]) => {
-    const { voters, lastTerm } = reach;
-    if (voters.length === 0) return lastTerm > end.term ? [[peerId]] : [];
-    const isNewer = isBefore(end, endOf(reach)) && voters.includes(raftId);
-    return isNewer ? [voters.filter((one) => one !== raftId)] : [];
-  });
+  return [...reaches.values()]
+    .filter((reach) => isBefore(end, endOf(reach)) && reach.voters.includes(raftId))
+    .map(({ voters }) => voters.filter((one) => one !== raftId));
 }
 
 /** Every majority with this node also holds an intact voter whose log the candidate's covers. */

@@ -71,16 +71,28 @@ describe("P9: after a power cut", () => {
     expect(wouldElect(9)).toBe(false);
   });
 
-  test.each([
-    ["a voter that it knows", 2, [1, 2, 3]],
-    ["a new voter, during a joint change", 4, []],
-  ])("a later term, which it may have forgotten, is no proof: %s", async (_, raftId, voters) => {
+  test("a later term is no proof, since it may have forgotten that term", async () => {
     const { integrity, meet, run } = await member({ doubt: POWER_CUT });
-    meet(raftId, 9, { term: 6, lastTerm: 6, voters });
+    meet(2, 9, { term: 6, lastTerm: 6 });
     run(DOUBT_MS - 100);
     expect(integrity.mayElect({ index: 9, term: 6 })).toBe(false);
     run(200);
     expect(integrity.mayElect({ index: 9, term: 6 })).toBe(true);
+  });
+
+  test("P6: among unknown voters, a later term waits 10 s from the last peer's arrival", async () => {
+    const { integrity, up, run, wouldElect } = await member({ doubt: POWER_CUT });
+    const wouldElectLater = () => integrity.mayElect({ index: 9, term: 6 });
+    run(10 * DOUBT_MS);
+    // Like servers of 0.2.0, they say nothing of their logs.
+    for (const raftId of [4, 5]) {
+      up.add(raftId);
+      expect(wouldElectLater()).toBe(false);
+      run(2 * DOUBT_MS - 100);
+      expect(wouldElectLater()).toBe(false);
+      run(300);
+      expect([wouldElectLater(), wouldElect(9)]).toEqual([true, false]);
+    }
   });
 
   test("P6: readable entries that a later term has replaced block no election", async () => {

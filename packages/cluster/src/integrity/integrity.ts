@@ -150,12 +150,14 @@ export class Integrity {
 
   get #electorate(): Electorate {
     const { id, config } = this.#raft.status();
+    const { mesh } = this.#node;
+    const peersUp = [...mesh.peerIds].filter((raftId) => mesh.isUp(raftId)).length;
     // The damage may have taken the very entries that added the other servers.
     const isUnknown = this.#doubter?.lacks(this.#end) && this.#knowsOfLaterMembers;
-    if (isUnknown) return { halves: [], reaches: this.#reaches };
+    if (isUnknown) return { halves: [], reaches: this.#reaches, peersUp };
     const halves = [config.voters, config.votersOutgoing].filter(({ length }) => length > 0);
     const others = halves.map((half) => half.filter((raftId) => raftId !== id));
-    return { halves: others, reaches: this.#reaches };
+    return { halves: others, reaches: this.#reaches, peersUp };
   }
 
   // ---- The core's messages ---------------------------------------------------------------------
@@ -371,14 +373,13 @@ export class Integrity {
     this.#learnCommitted();
     if (this.#doubter === undefined) return;
     const { mesh, clock } = this.#node;
-    const { halves } = this.#electorate;
+    const { halves, peersUp } = this.#electorate;
     const isUp = (raftId: number) => mesh.isUp(raftId);
     const hasMajority = (others: readonly number[]) =>
       2 * others.filter(isUp).length >= others.length;
-    const isAnyUp = [...mesh.peerIds].some(isUp);
     const newer = newerVoters(this.#raft.id, this.#end, this.#reaches);
-    const canElect = (isAnyUp && halves.every(hasMajority)) || newer.some(hasMajority);
-    this.#doubter.wait(elapsedMs, canElect);
+    const canElect = (peersUp > 0 && halves.every(hasMajority)) || newer.some(hasMajority);
+    this.#doubter.wait(elapsedMs, canElect, peersUp);
     const isOver = this.#endDoubtIfOver();
     if (!isOver && (this.#raft.lead !== 0 || !this.#telling.isDue(clock))) return;
     for (const peerId of mesh.peerIds) this.#tellReach(peerId);

@@ -69,7 +69,9 @@ export async function runningDriver(found: Partial<LogState> = {}) {
     queue: (field: unknown, bytes: Uint8Array) => queued.push({ to, field, bytes }) > 0,
   });
   const mesh = {
-    peerIds: [2, 3],
+    get peerIds() {
+      return new Set([2, 3, ...up]);
+    },
     isUp: (raftId: number) => up.has(raftId),
     to: (raftId: number) => (up.has(raftId) ? linkTo(raftId) : undefined),
   };
