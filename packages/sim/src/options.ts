@@ -171,6 +171,11 @@ export function optionsOf(seed: number, sparse = isSparse(seed)): WorldOptions {
     nodes === 3 && spares === 2 && new Prng(seed).branch("founders").chance(0.15);
   const activeUs = ACTIVE_US_MIN + random.int(ACTIVE_US_MORE);
   const faultGapUs = random.between(1_000_000, 3_000_000);
+  const regions = seed % 4 === 1 ? drawRegions(new Prng(seed).branch("regions")) : undefined;
+  // A snapshot must take less than this, as in real clusters, or the entries after it have expired
+  // when it arrives. Only a few chunks travel per round trip, so between regions they are large.
+  const logAgeMs = new Prng(seed).branch("log age").pick([5_000, 10_000, DEFAULT_TUNING.logAgeMs]);
+  const needsLargeChunks = regions !== undefined && logAgeMs < DEFAULT_TUNING.logAgeMs;
   const density = (): Density => {
     const operationGapUs = clients * random.between(46_000, 66_000);
     const [operatorGapUs, intruderGapUs] = [OPERATOR_GAP_US, INTRUDER_GAP_US];
@@ -198,7 +203,7 @@ export function optionsOf(seed: number, sparse = isSparse(seed)): WorldOptions {
       backlogBytesMax: random.pick([1024 * 1024, 16 * 1024 * 1024]),
       dialTimeoutUs: random.between(1_000_000, 4_000_000),
       keepaliveUs: random.between(2_000_000, 12_000_000),
-      regions: seed % 4 === 1 ? drawRegions(new Prng(seed).branch("regions")) : undefined,
+      regions,
     },
     datagrams: random.chance(0.25)
       ? {
@@ -233,11 +238,9 @@ export function optionsOf(seed: number, sparse = isSparse(seed)): WorldOptions {
       logEntriesMax: random.pick([40, 100, 300, 100_000]),
       logTailEntries: random.pick([5, 20]),
       logBytesMax: random.pick([32 * 1024, 1024 * 1024]),
-      // A snapshot takes less than that, as with real clusters: else none would ever meet the log
-      // that goes on from it.
-      logAgeMs: new Prng(seed).branch("log age").pick([5_000, 10_000, DEFAULT_TUNING.logAgeMs]),
+      logAgeMs,
       copyBytesPerSecond: random.pick([1_000_000, 3_000_000, 10_000_000]),
-      copyChunkBytes: random.pick([8 * 1024, 64 * 1024]),
+      copyChunkBytes: random.pick(needsLargeChunks ? [64 * 1024] : [8 * 1024, 64 * 1024]),
       copyIdleMs: random.pick([3_000, 10_000]),
       caughtUpEntries: new Prng(seed).branch("caught up").pick([20, 100, 1_000]),
       ...(spares > 0 ? { autopilotDeadMs: random.pick([0, 2_000, 5_000]) } : {}),
