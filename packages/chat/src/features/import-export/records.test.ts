@@ -220,22 +220,6 @@ describe("undoing one import", () => {
     expect([await again.person("leaver"), await again.person("troll")]).toEqual(ids);
   });
 
-  test.each(["one import", "all imports"])(
-    "of %s lifts no ban from an older room that has no record (P12)",
-    async (scope) => {
-      const { ann, begin, enter } = await chat();
-      const roomId = await (await begin()).room("ops");
-      await enter(roomId, ann.id);
-      const first = await begin("a");
-      const trollId = await first.person("troll");
-      await ann.call("removeMember", { roomId, username: "troll", ban: true });
-      if (scope === "one import") await first.undo();
-      // One step, which stops short of the room.
-      else await ann.call("undoImports");
-      expect(await (await begin("a")).person("troll")).toBe(trollId);
-    },
-  );
-
   test("does not end another import's private room by deleting its last member", async () => {
     const { begin, enter } = await chat();
     const first = await begin("a");
@@ -247,6 +231,22 @@ describe("undoing one import", () => {
     expect(await second.preview()).toMatchObject({ rooms: 1, messages: 1 });
   });
 });
+
+test.each(["one import", "all imports"])(
+  "undoing %s lifts no ban from an older room that has no record (P12)",
+  async (scope) => {
+    const { ann, begin, enter } = await chat();
+    const roomId = await (await begin()).room("ops");
+    await enter(roomId, ann.id);
+    const first = await begin("a");
+    const trollId = await first.person("troll");
+    await ann.call("removeMember", { roomId, username: "troll", ban: true });
+    if (scope === "one import") await first.undo();
+    // One step, which stops short of the room.
+    else await ann.call("undoImports");
+    expect(await (await begin("a")).person("troll")).toBe(trollId);
+  },
+);
 
 test("only an imported account that nobody has used gets a job title and a picture", async () => {
   const { ann, bob, begin } = await chat();
