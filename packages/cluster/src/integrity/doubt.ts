@@ -50,7 +50,7 @@ export class Doubter {
   wait(elapsedMs: number, canElect: boolean, peersUp: number): void {
     this.#waitedMs = canElect ? this.#waitedMs + elapsedMs : 0;
     if (peersUp > this.#peak.peersUp) this.#peak = { peersUp, agoMs: 0 };
-    else if (this.#peak.peersUp > 0) this.#peak.agoMs += elapsedMs;
+    else if (peersUp > 0) this.#peak.agoMs += elapsedMs;
   }
 
   /** A longer log has turned up, and needs time to win. */

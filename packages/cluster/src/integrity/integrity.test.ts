@@ -95,6 +95,18 @@ describe("P9: after a power cut", () => {
     }
   });
 
+  test("time without any peer does not count as waiting for a later term", async () => {
+    const { integrity, up, run } = await member({ doubt: POWER_CUT });
+    up.add(4);
+    run(200);
+    up.delete(4);
+    run(10 * DOUBT_MS);
+    up.add(4);
+    expect(integrity.mayElect({ index: 9, term: 6 })).toBe(false);
+    run(2 * DOUBT_MS);
+    expect(integrity.mayElect({ index: 9, term: 6 })).toBe(true);
+  });
+
   test("P6: readable entries that a later term has replaced block no election", async () => {
     const { integrity, meet } = await member({ doubt: { ...DAMAGE, tail: "torn" } });
     for (const raftId of [2, 3]) meet(raftId, 9, { term: 6, lastTerm: 6, doubt: IN_DOUBT });
