@@ -13,7 +13,8 @@ import { systemdTests } from "./systemd.ts";
 import { toolTests } from "./tools.ts";
 
 describe.runIf(process.platform === "linux")("a release", { timeout: 900_000 }, () => {
-  beforeAll(makeRelease, 600_000);
+  // The shell has its own time limit, and then shows what hangs.
+  beforeAll(makeRelease, 0);
   afterAll(() => rmSync(WORK, { recursive: true, force: true }));
 
   describe("from npm", npmTests);

@@ -1,5 +1,5 @@
 // An administrator's shell: an empty folder, another HOME, and nothing of the clone on the PATH.
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
@@ -74,7 +74,10 @@ export class Shell {
     let [stdout, stderr] = ["", ""];
     child.stdout.setEncoding("utf8").on("data", (text) => (stdout += text));
     child.stderr.setEncoding("utf8").on("data", (text) => (stderr += text));
-    const timer = setTimeout(() => killGroup(child.pid), msMax);
+    const timer = setTimeout(() => {
+      stderr += `\nKilled after ${msMax} ms. Its threads were:\n${threadsOfSession(child.pid)}`;
+      killGroup(child.pid);
+    }, msMax);
     const [code] = await once(child, "close");
     clearTimeout(timer);
     return { code: code ?? -1, stdout: stdout.trim(), output: stdout + stderr };
@@ -103,6 +106,13 @@ export class Shell {
     });
     return server;
   }
+}
+
+/** Shows whether a command that hangs is busy, stopped, or waiting in the kernel. */
+function threadsOfSession(pid: number | undefined): string {
+  const args = ["-L", "--sid", String(pid), "-o", "pid,stat,time,wchan:24,comm"];
+  const { stdout, error } = spawnSync("ps", args, { encoding: "utf8" });
+  return error?.message ?? stdout;
 }
 
 function killGroup(pid: number | undefined): void {
