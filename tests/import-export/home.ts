@@ -9,7 +9,10 @@ import { writeZip } from "../harness/slack-export.ts";
 
 export async function home() {
   const server = await startServer();
-  onTestFinished(() => server.stop());
+  onTestFinished(async () => {
+    await server.stop();
+    expect(server.fatal()).toBeUndefined();
+  });
   const { folder, address } = server;
   const person = async (name: string) => {
     const client = await signedUp([address], name);

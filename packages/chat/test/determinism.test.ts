@@ -3,6 +3,7 @@ import type { DatabaseSync } from "node:sqlite";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { AccessCache } from "../src/access-cache.ts";
+import { commandOf } from "../src/commands.ts";
 import type { AppliedEntry } from "../src/entries.ts";
 import { SUBSCRIBED } from "../src/features/notifications/push.ts";
 import { ChatMachine } from "../src/machine/machine.ts";
@@ -59,6 +60,39 @@ test("P3, P5: replay equality: outcomes, events, tables and hash do not depend o
       expect(a.machine.recomputeHash()).toBe(a.machine.stateHash(0)?.hash);
     }),
     { numRuns: 60 },
+  );
+});
+
+test("usernames may change hands within one transaction", () => {
+  const names = ["bob", "cy", "dee", "eve"];
+  const step = fc.record({
+    action: fc.constantFrom("rename", "rename", "rename", "remove"),
+    person: fc.nat(2),
+    username: fc.constantFrom(...names),
+  });
+  fc.assert(
+    fc.property(fc.array(step, { minLength: 8 }), (steps) => {
+      const world = new World();
+      world.upgrade();
+      const owner = world.register("ann");
+      const ids = names.slice(0, 3).map((name) => world.register(name).accountId);
+      const { db, machine } = fresh();
+      machine.apply(world.log);
+      machine.commit();
+      for (const { action, person, username } of steps) {
+        const accountId = ids[person] ?? 0;
+        const renamed = { accountId, username, usernameKey: username, displayName: "" };
+        world.apply(
+          action === "rename"
+            ? commandOf("renameAccount", renamed, owner, world.id())
+            : commandOf("removeAccount", { accountId }, owner, world.id()),
+        );
+      }
+      machine.apply(world.log.slice(machine.appliedIndex));
+      expect(machine.recomputeHash()).toBe(world.machine.recomputeHash());
+      expect(dump(db)).toBe(dump(world.db));
+    }),
+    { numRuns: 40 },
   );
 });
 

@@ -44,6 +44,7 @@ import {
 import { type ChatTime, dateShift, timeOf } from "./time.ts";
 
 const NO_IDS: ReadonlySet<number> = new Set();
+const RELEASE_USERNAME = "UPDATE accounts SET username_key = NULL WHERE id = ?";
 
 /** An account is removed before each change, and added again afterwards unless it is deleted. */
 export interface AccountIndex {
@@ -174,13 +175,16 @@ export class ChatState implements Rows {
 
   /** Adds the account, or changes it in place. */
   saveAccount(account: AccountRow, change?: Partial<AccountRow>): void {
-    if (account.usernameKey !== null && this.#usernameKeys.delete(account.usernameKey)) {
+    const formerKey = account.usernameKey;
+    if (formerKey !== null && this.#usernameKeys.delete(formerKey)) {
       for (const index of this.#accountIndexes) index.remove(account);
     }
     this.#blocked.delete(account.id);
     if (account.owner) this.instanceOwnerId = 0;
     this.#indexAccount(Object.assign(account, change));
     this.#tables.accounts.touch(account);
+    // The name's next holder may be written before this row, which the unique index would refuse.
+    if (account.usernameKey !== formerKey) this.db.run(RELEASE_USERNAME, account.id);
   }
 
   #indexAccount(account: AccountRow): void {
