@@ -23,6 +23,7 @@ const ALL_THEMES = Object.keys(THEMES) as Theme[];
 async function expectNoBreach(story: Story, stepsPerSearch: number): Promise<Company> {
   const { company, breach } = await play(story, STATE_VERSION, stepsPerSearch);
   expect(breach?.message, [...company.story, breach?.cause].join("\n")).toBeUndefined();
+  expect(() => company.world.log.checkReplay(3), company.story.join("\n")).not.toThrow();
   return company;
 }
 

@@ -350,9 +350,9 @@ export class ChatState implements Rows {
     return this.#senders.get(roomId)?.get(accountId);
   }
 
-  /** Call it after every send. */
+  /** Adds the row, or notes that it has changed. */
   saveSender(sender: SenderRow): void {
-    if (sender.sentCount === 1) this.#senders.add(sender);
+    this.#senders.add(sender);
     this.#tables.senders.touch(sender);
   }
 }

@@ -1,6 +1,7 @@
 // A replicated log of one node over the real chat state in memory: what is proposed is applied
 // after a virtual delay, and shown to the service a little later, as on a node whose store is ahead
 // of its loop.
+import assert from "node:assert/strict";
 import { ChatMachine } from "@parley/chat/machine";
 import { ChatReader } from "@parley/chat/reader";
 import {
@@ -65,10 +66,13 @@ export class SingleLog implements Replica {
   #waiting: Waiting[] = [];
   #lastIndex = 0;
   #scheduled = false;
+  /** The snapshot that the log goes on from, if any. */
+  #base: Uint8Array | undefined;
 
   /** With a `snapshot`, it goes on from there. */
   constructor(clock: VirtualClock, snapshot?: Uint8Array) {
     this.#clock = clock;
+    this.#base = snapshot;
     if (snapshot !== undefined) this.db.deserialize(snapshot);
     this.#machine = ChatMachine.open(this.db);
     this.#reader = new ChatReader(this.db);
@@ -120,7 +124,7 @@ export class SingleLog implements Replica {
     const index = epochRevision(afterRevision, nowMs);
     const command = stampCommand(beginEpochCommand({ afterRevision, ...choices }), nowMs);
     this.#machine.beginEpoch({ index, term: 1, command });
-    this.#machine.commit();
+    this.#base = this.snapshot();
     this.accessCache.load(this.#machine.accessSnapshot());
     this.appliedRevision = this.#lastIndex = index;
   }
@@ -128,6 +132,29 @@ export class SingleLog implements Replica {
   snapshot(): Uint8Array {
     this.#machine.commit();
     return this.db.serialize();
+  }
+
+  /**
+   * Throws unless the state hash fits the rows, both here and on a node that applies the log in
+   * so many transactions and restarts after each.
+   */
+  checkReplay(transactions: number): void {
+    const kept = this.#machine.stateHash(0)?.hash;
+    assert.equal(this.#machine.recomputeHash(), kept, "the rows don't fit the state hash");
+    using db = emptyChat();
+    if (this.#base !== undefined) db.deserialize(this.#base);
+    let other = ChatMachine.open(db);
+    const entries = [...this.commandsByIndex]
+      .map(([index, command]) => ({ index, term: 1, command }))
+      .filter(({ index }) => index > other.appliedIndex && index <= this.#machine.appliedIndex);
+    const size = Math.ceil(entries.length / transactions);
+    while (entries.length > 0) {
+      other.apply(entries.splice(0, size));
+      other.commit();
+      other = ChatMachine.open(db);
+    }
+    assert.equal(other.stateHash(0)?.hash, kept, "a replay leads to another state hash");
+    assert.equal(other.recomputeHash(), kept, "a replay leads to other rows");
   }
 
   /** Brings the full-text index up to date. */

@@ -42,6 +42,16 @@ async function slipped() {
 }
 
 describe("reassigning", () => {
+  test("P3: nodes agree after the receiver's first own message in the room", async () => {
+    const { world, bob, slip, room, bring, enter, reassign } = await slipped();
+    const roomId = await room("plans", 2);
+    await bring(roomId, [{}, {}]);
+    await enter(roomId, [slip]);
+    await reassign(bob.id);
+    await bob.call("send", { roomId, body: "new", clientMessageId: "n" });
+    expect(() => world.log.checkReplay(world.log.lastIndex)).not.toThrow();
+  });
+
   test("gives messages, reactions, mentions and follows to the receiver, who is told", async () => {
     const { ann, bob, slip, room, bring, enter, reassign } = await slipped();
     const roomId = await room("plans", 2);
