@@ -27,6 +27,8 @@ const PEAK_MIB_MAX = 1_024;
 /** `maxRSS` would not do: a process inherits it from the one that started it. */
 const TELL_PEAK =
   "--import=data:text/javascript,import fs from 'node:fs';process.on('exit',()=>console.error(fs.readFileSync('/proc/self/status','utf8')))";
+/** Each node starts a thread for it, which is slow beside the soak's writers at full speed. */
+const VERIFY = "verify --deep --timeout 60";
 const [OLD, FILM] = [new Uint8Array(randomBytes(MIB + 5)), randomBytes(12 * MIB + 7)];
 
 if (MINIO.problem) console.warn(`Skipping files in a bucket: ${MINIO.problem}.`);
@@ -240,7 +242,7 @@ describe.skipIf(MINIO.problem)("files in a bucket", { tags: "extra", timeout: 1_
       "isn't available",
     );
     expect(readdirSync(join(three.dir, "none"))).toEqual([]);
-    expect(await said("verify --deep")).toContain("can't be reached");
+    expect(await said(VERIFY)).toContain("can't be reached");
     await client.send(roomId, "still here");
     const exporting = begin("export patient.zip");
     const exports = async () => (await client.call("listAudit", { text: "export.own" })).entries;
@@ -272,7 +274,7 @@ describe.skipIf(MINIO.problem)("files in a bucket", { tags: "extra", timeout: 1_
       async () => (await minio.bucket.list("")).length === before + copied,
       "only the small file's copy",
     );
-    for (const at of [three, copy]) expect(await said("verify --deep", at)).toContain("all there");
+    for (const at of [three, copy]) expect(await said(VERIFY, at)).toContain("all there");
   });
 
   test("verify, exports and backups name the files that the bucket has lost or changed", async () => {
@@ -283,7 +285,7 @@ describe.skipIf(MINIO.problem)("files in a bucket", { tags: "extra", timeout: 1_
     ];
     await minio.bucket.remove(lost?.name ?? "");
     await minio.bucket.put(changed?.name ?? "", new Uint8Array(changed?.bytes ?? 0));
-    const { code, output } = await run("verify --deep");
+    const { code, output } = await run(VERIFY);
     expect(output).toMatch(/old.html: .* is missing\n.*first.mp4: .* is damaged/);
     expect(code).toBe(1);
     expect(await said("backup again")).toContain("1 MISSING OR DAMAGED");
