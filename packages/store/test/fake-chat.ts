@@ -80,6 +80,10 @@ export class ChatMachine {
     return 0;
   }
 
+  acceptHashSurplus(): boolean {
+    return false;
+  }
+
   recomputeHash(): string {
     return hashOfRows(this.db);
   }

@@ -42,6 +42,7 @@ import { DECLARED_ERASURE } from "./erasure.ts";
 import { withoutNames, withPresentNames } from "./kept-answers.ts";
 import { checkAssistantCommand } from "./narrowing.ts";
 import { HOOKS_0_3_0, rulesAt } from "./releases/0.3.0/index.ts";
+import { findHashSurplus } from "./releases/0.4.0/hash-surplus.ts";
 import { openSchema, recomputeStateHash } from "./schema.ts";
 
 /** The state hash is kept at so many of the newest multiples of HASH_INTERVAL. */
@@ -210,6 +211,18 @@ export class ChatMachine {
   recomputeHash(): string {
     this.commit();
     return recomputeStateHash(this.#db);
+  }
+
+  /** If a fault of 0.4.0 is all that makes the two hashes differ, records that and returns true. */
+  acceptHashSurplus(): boolean {
+    this.commit();
+    const surplus = findHashSurplus(this.#db);
+    if (surplus === undefined) return false;
+    const meta = { ...this.#meta, hashSurplusA: surplus.a, hashSurplusB: surplus.b };
+    if (recomputeStateHash(this.#db, meta) !== stateHashOf(meta)) return false;
+    this.#write(() => Object.assign(this.#meta, meta));
+    this.commit();
+    return true;
   }
 
   /** In the transaction that is open, or in a new one. */

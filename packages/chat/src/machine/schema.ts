@@ -74,7 +74,7 @@ function freeLargeBlobs(values: readonly SqlValue[]): void {
 }
 
 /** The state hash from all stored rows. Verification compares it with the running one. */
-export function recomputeStateHash(db: Connection): string {
+export function recomputeStateHash(db: Connection, meta = readMeta(db)): string {
   const sum = new HashSum();
   for (const table of REPLICATED_TABLES) {
     const add = (values: SqlValue[]) => sum.add(hashValues(table.tag, values, table.defaults));
@@ -86,7 +86,7 @@ export function recomputeStateHash(db: Connection): string {
       }
     }
   }
-  return stateHashOf(readMeta(db), sum);
+  return stateHashOf(meta, sum);
 }
 
 /**

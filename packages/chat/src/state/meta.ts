@@ -37,6 +37,9 @@ export const META = new Table("meta", {
     dateShiftMs: int,
     /** Where the date last went back. Messages after it are in date order. */
     dateBackRevision: int,
+    /** What the state hash has beyond the rows; see `machine/releases/0.4.0/hash-surplus.ts`. */
+    hashSurplusA: int,
+    hashSurplusB: int,
   },
   addedFrom: "stateVersion",
 });
@@ -63,8 +66,11 @@ export function metaChecksum(meta: MetaRow): number {
   return contentHash([...values, ...addedScalars(meta)], DEFAULTS);
 }
 
-/** The state hash, over the scalars and the sum of all rows. */
-export function stateHashOf(meta: MetaRow, rows: Hash = { a: meta.hashA, b: meta.hashB }): string {
+/** The state hash, over the scalars and the sum of all rows: the kept one, or `recomputed`. */
+export function stateHashOf(meta: MetaRow, recomputed?: Hash): string {
+  const rows = recomputed
+    ? { a: recomputed.a + meta.hashSurplusA, b: recomputed.b + meta.hashSurplusB }
+    : { a: meta.hashA, b: meta.hashB };
   const values = [meta.stampMs, meta.registerFloor, meta.appliedIndex, meta.appliedTerm];
   const { a, b } = hashValues(0xff, [...values, ...addedScalars(meta)], DEFAULTS);
   return hashText({ a: rows.a + a, b: rows.b + b });

@@ -61,7 +61,7 @@ export function openVerified(
   const found = isWellFormed ? "ok" : structureOf(db);
   if (found !== "ok") throw new ChatFileDamage(`its structure: ${found}`);
   const machine = module.ChatMachine.open(db);
-  verifyHash(machine.recomputeHash(), machine.stateHash(0)?.hash, machine.appliedIndex);
+  verifyHash(machine);
   return machine;
 }
 
@@ -77,10 +77,12 @@ export function structureOf(db: DatabaseSync): unknown {
   return db.prepare("PRAGMA integrity_check(1)").get()?.integrity_check;
 }
 
-function verifyHash(ofRows: string, kept: string | undefined, index: number): void {
-  if (kept === undefined || ofRows === kept) return;
+function verifyHash(machine: ChatMachine): void {
+  const ofRows = machine.recomputeHash();
+  const kept = machine.stateHash(0)?.hash;
+  if (kept === undefined || ofRows === kept || machine.acceptHashSurplus()) return;
   throw new ChatFileDamage(
-    `the rows hash to ${ofRows}, but ${kept} was computed when index ${index} was applied`,
+    `the rows hash to ${ofRows}, but ${kept} was computed when index ${machine.appliedIndex} was applied`,
   );
 }
 
