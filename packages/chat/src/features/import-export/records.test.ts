@@ -248,6 +248,19 @@ test.each(["one import", "all imports"])(
   },
 );
 
+test.each(["one import", "all imports"])(
+  "undoing %s with a former colleague keeps the state hash right (P3)",
+  async (scope) => {
+    const { world, ann, begin, usernames } = await chat();
+    const first = await begin("a");
+    await first.person("gone", { standing: { deactivated: true } });
+    if (scope === "one import") await first.undo();
+    else while (!(await ann.call("undoImports")).done);
+    expect(await usernames()).not.toContain("gone");
+    expect(() => world.log.checkReplay(1)).not.toThrow();
+  },
+);
+
 test("only an imported account that nobody has used gets a job title and a picture", async () => {
   const { ann, bob, begin } = await chat();
   const { person } = await begin("a");

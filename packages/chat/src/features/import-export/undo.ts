@@ -207,7 +207,8 @@ function undoAccount(
   if (account.deleted || accountStays(state, account, hasToken, scope))
     keepInvitationPaused(context, account);
   else eraseAccount(context, account);
-  db.delete(IMPORTED, keys);
+  // Erasing the account may have changed these rows.
+  for (const { sourceKey } of keys) db.delete(IMPORTED, db.all(IMPORTED.byKey, sourceKey));
 }
 
 /** Of files, removed groups and the stand-ins for missing roots, up to the next thing to undo. */
