@@ -68,7 +68,10 @@ function writeBlock(block: Syntax, form: Form): string[] {
 function writeParagraph(inline: readonly Syntax[], form: Form): string[] {
   const lines = splitAtLineEnds(inline).map((nodes) => writeLine(nodes, form));
   if (form === "typed") return lines;
-  return lines.map((line) => (beginsBlock(line) ? line.replace(/[-.)>|]/, "\\$&") : line));
+  // Senders trim the end of a message, which must not turn its last line into a block.
+  return lines.map((line) =>
+    beginsBlock(line.trimEnd()) ? line.replace(/[-.)>|]/, "\\$&") : line,
+  );
 }
 
 function writeCell(inline: readonly Syntax[], form: Form): string {

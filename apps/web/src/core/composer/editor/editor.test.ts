@@ -263,6 +263,13 @@ function structureOf(text: MessageText): string {
   return plainTextOf(text).trim() === "" ? "" : normalize(parse(text)).map(describe).join("");
 }
 
+test.each(["| a | ", "--- "])("a last line of %j stays text when its end is trimmed", (line) => {
+  const { body, exact } = write([{ kind: "p", children: [`*plain*\n${line}`] }]);
+  expect(parse({ body: trimBody(body), exact })).toEqual([
+    { kind: "p", children: [`*plain*\n${line.trimEnd()}`] },
+  ]);
+});
+
 const named = [...Object.keys(KEYS), ...Object.keys(FORMATS), "link", "Left", "Left", "Shift-Left"];
 const withoutEmoji = (text: string) => text.replace(/[🎉\r\u2028]/gu, "x");
 const steps = fc.array(
