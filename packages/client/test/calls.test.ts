@@ -216,6 +216,20 @@ test("P2: a write that an earlier attempt may have made does not end as refused"
   expect(await ended("")).toBe("OUTCOME_UNKNOWN");
 });
 
+test("a write that times out during a retry says why it was retried", async () => {
+  const { clock, client, node } = await startedWorld(1);
+  node(1).onRequest = (session, request) => {
+    node(1).onRequest = () => {};
+    session.refuse(request, "DISK_FULL", { retryAfterMs: 200 });
+  };
+  const write = watch(client.call("joinRoom", { roomId: 1 }, { deadlineMs: 1_000 }));
+  await clock.advance(1_000);
+  expect(write.error).toMatchObject({
+    reason: "DEADLINE_EXCEEDED",
+    message: expect.stringMatching(/outcome is unknown.*disk.full/i),
+  });
+});
+
 test("a request can be given up at any time", async () => {
   const { clock, client, node } = await startedWorld(1);
   const controller = new AbortController();

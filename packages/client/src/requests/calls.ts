@@ -188,6 +188,8 @@ class Call implements Ask {
   #wasSent = false;
   /** An earlier attempt may still take effect, whatever a later one is answered. */
   #isInDoubt = false;
+  /** Why it was last retried. The deadline may pass while the next attempt is under way. */
+  #lastError: ParleyError | undefined;
 
   constructor(needs: Needs, calls: Calls, name: CallName, fields: object, options: CallOptions) {
     const { kind, auth, request } = OPERATIONS[name];
@@ -290,6 +292,7 @@ class Call implements Ask {
   }
 
   #retry(error: ParleyError, link: Link): void {
+    this.#lastError = error;
     this.#isInDoubt ||= INCONCLUSIVE.has(error.reason);
     const delayMs = retryDelayMs(error, this.#attempts++, this.#needs.random);
     // The refusal tells the caller more than a long wait or a missed deadline would.
@@ -319,7 +322,8 @@ class Call implements Ask {
   #expire(): void {
     const subject = this.#isWrite && this.#wasSent ? "write" : undefined;
     const outcome = subject === "write" ? "; the outcome is unknown" : "";
-    const message = `${this.#name} timed out${outcome}`;
+    const cause = this.#lastError ? `; an earlier attempt failed: ${this.#lastError.message}` : "";
+    const message = `${this.#name} timed out${outcome}${cause}`;
     this.settle(new ParleyError("DEADLINE_EXCEEDED", message, { subject }));
   }
 }
