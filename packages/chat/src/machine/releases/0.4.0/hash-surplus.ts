@@ -2,23 +2,31 @@
 // overwrote their row of `senders`, but left the old row in the state hash. Its peers did the same,
 // so the hash has to stay as it is, and verification adds the overwritten rows instead.
 import { type Connection, query } from "../../../sql/database.ts";
-import { type Hash, HashSum, hashValues, type SqlValue } from "../../../sql/hash.ts";
-import { SENDERS } from "../../../state/tables.ts";
+import { type Hash, HashSum, hashValues } from "../../../sql/hash.ts";
+import { ROOMS, SENDERS, type SenderRow } from "../../../state/tables.ts";
 
-/** The last message before the count begins again has the values of the overwritten row. */
-const OVERWRITTEN_SENDERS = query<SqlValue[]>(
-  `SELECT room_id, author_id, author_seq, seq, author_replies_so_far FROM (
-     SELECT room_id, author_id, author_seq, seq, author_replies_so_far,
-       lead(author_seq) OVER (PARTITION BY room_id, author_id ORDER BY seq) AS next_author_seq
-     FROM messages)
-   WHERE author_seq > 1 AND next_author_seq = 1`,
+/** For each message of a room, its author's row of `senders` just after it. */
+const SENDER_AFTER_EACH = query(
+  `SELECT room_id, author_id, author_seq, seq, author_replies_so_far FROM messages
+   WHERE room_id = ? ORDER BY seq`,
+  SENDERS.row,
 );
 
 /** The hash of the overwritten rows, if there are any. It reads every message. */
 export function findHashSurplus(db: Connection): Hash | undefined {
-  const rows = db.all(OVERWRITTEN_SENDERS);
+  const roomIds = db.all(ROOMS.scan()).map((values) => ROOMS.row(values).id);
+  const rows = roomIds.flatMap((roomId) => [...overwrittenSenders(db, roomId)]);
   if (rows.length === 0) return undefined;
   const sum = new HashSum();
-  for (const values of rows) sum.add(hashValues(SENDERS.tag, values, SENDERS.defaults));
+  for (const row of rows) sum.add(hashValues(SENDERS.tag, SENDERS.values(row), SENDERS.defaults));
   return sum;
+}
+
+function* overwrittenSenders(db: Connection, roomId: number): Generator<SenderRow> {
+  const latest = new Map<number, SenderRow>();
+  for (const sender of db.iterate(SENDER_AFTER_EACH, roomId)) {
+    const before = latest.get(sender.accountId);
+    if (before !== undefined && sender.sentCount === 1) yield before;
+    latest.set(sender.accountId, sender);
+  }
 }
