@@ -17,15 +17,30 @@ const MAY_HAVE_ADDRESS = /:\/\/|www\.|\w@/i;
 
 export const addressesIn: (line: Node) => readonly Address[] = perNode(findAddresses);
 
+/** Chips are spelled out, so that a name which becomes one changes no address beside it. */
 function findAddresses(line: Node): Address[] {
-  const pieces = line.children.map((node) => {
+  let text = "";
+  const chips: { end: number; length: number }[] = [];
+  for (const node of line.children) {
+    const { length } = node.textContent;
     const isTaken = node.marks.some(({ type }) =>
       ["a", "code", "span", "unlinked"].includes(type.name),
     );
-    return node.isText && !isTaken ? node.text : " ".repeat(node.nodeSize);
+    text += isTaken ? " ".repeat(length) : node.textContent;
+    if (!node.isText) chips.push({ end: text.length, length });
+  }
+  return addressesInText(text).flatMap(({ from, to, url }) => {
+    const earlier = chips.filter(({ end, length }) => end - length < to);
+    if (earlier.some(({ end }) => end > from)) return [];
+    // A chip takes one position.
+    const shift = earlier.reduce((sum, { length }) => sum + length - 1, 0);
+    return { from: from - shift, to: to - shift, url };
   });
+}
+
+function addressesInText(text: string): Address[] {
   const addresses: Address[] = [];
-  for (const { index, 0: word } of pieces.join("").matchAll(/\S+/g)) {
+  for (const { index, 0: word } of text.matchAll(/\S+/g)) {
     if (!MAY_HAVE_ADDRESS.test(word)) continue;
     let end = 0;
     for (const { label, url } of parseInline(word).flatMap(linksWithin)) {

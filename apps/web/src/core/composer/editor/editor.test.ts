@@ -352,6 +352,14 @@ test.each(["a\n` `\nb", "a\n[ ](https://a.example/)\nb"])("%j has no empty line"
   expect(parse(new Typist({ body, exact: true }).message)).toEqual(parse({ body, exact: true }));
 });
 
+test.each([
+  "**@ann**www.a.example",
+  "a@b.example:@ann",
+  "@ann and @ann, see <https://a.example/>!",
+])("the chips in %j change no link", (body) => {
+  expect(parse(new Typist({ body, exact: true }).message)).toEqual(parse({ body, exact: true }));
+});
+
 test("any draft replaces any other, and a sent message leaves what follows it", () => {
   const property = fc.property(messages, messages, (one, other) => {
     const { state } = new Typist(one);
