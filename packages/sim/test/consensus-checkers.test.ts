@@ -148,6 +148,16 @@ describe("leadership transfer", () => {
     expect(found).toEqual([]);
   });
 
+  test("demands the log of the message's term, and not what a later leader has added", () => {
+    const checker = twoLogs();
+    checker.onLogWrite(1, { hardState: undefined, entries: [entry(3, 3)] });
+    checker.onInstalled(3, [entry(1, 1), entry(2, 2)]);
+    checker.onRaftMessageSent(message(1, 3, "MsgTimeoutNow", 2));
+    expect(found).toEqual([]);
+    checker.onRaftMessageSent(message(1, 2, "MsgTimeoutNow", 2));
+    expect(found).toHaveLength(1);
+  });
+
   test("allows it to somebody whose disk has just been lost", () => {
     const checker = twoLogs();
     checker.onRestart(2, []);

@@ -2,6 +2,7 @@
 // other content, and sends garbage. None of it may have an effect (P2, P11).
 import type { CallName } from "@parley/client";
 import { LIMITS } from "@parley/protocol";
+import { EXACT_WORD } from "../checkers/messages/exact-bodies.ts";
 import type { ClientHost } from "../client-host.ts";
 import type { Coverage } from "../coverage.ts";
 import type { History } from "../history.ts";
@@ -213,6 +214,8 @@ export class Intruder implements Checker {
     rawRequest(this.#session(send.client), "send", {
       roomId,
       body,
+      // This copy may overtake a pending original, and then it is the one that is stored.
+      exact: isPending && body.includes(EXACT_WORD) ? true : undefined,
       clientMessageId,
       afterClientMessageId: send.after,
     }).then((result) => {

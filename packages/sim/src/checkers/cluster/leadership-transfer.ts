@@ -31,7 +31,9 @@ export class LeadershipTransfer implements Checker {
     }
     // The leader cannot know of a fresh wipe, and that id stays silent anyway (P9).
     if (type !== "MsgTimeoutNow" || this.#wiped.has(to)) return;
-    const last = this.#logs.lastIndex(from);
+    // Before the message leaves, a deposed leader may already have stored its successor's entries.
+    let last = this.#logs.lastIndex(from);
+    while ((this.#logs.termAt(from, last) ?? 0) > term) last -= 1;
     if (this.#logs.termAt(to, last) === this.#logs.termAt(from, last)) return;
     // Nor can it know that a disk has lost what was acknowledged. The voters refuse that log.
     const forgotten = this.#forgotten.get(to);
