@@ -116,9 +116,12 @@ export class Health {
   #withholding(voters: readonly number[]): Server[] {
     const running = this.#servers.flatMap((server) => {
       const { process, raftId, state, logDisk } = server;
-      if (process === undefined || state !== "up" || !voters.includes(raftId)) return [];
+      const isRecovering = state === "starting" && server.chatFileLost;
+      const isRunning = state === "up" || isRecovering;
+      if (process === undefined || !isRunning || !voters.includes(raftId)) return [];
       const isInDoubt = logDisk.doubt !== undefined;
-      return [{ server, process, raftId, isInDoubt, end: endOf(logDisk.durable.entries) }];
+      const end = endOf(logDisk.durable.entries);
+      return [{ server, process, raftId, isInDoubt, isRecovering, end }];
     });
     return this.#powerCuts
       .withholding(

@@ -13,6 +13,8 @@ export interface RunningVoter {
   readonly raftId: number;
   /** Its disk says that it may have lost its last writes. */
   readonly isInDoubt: boolean;
+  /** It waits for a snapshot of the chat. Its peers know its log, but it can't be elected. */
+  readonly isRecovering: boolean;
   readonly end: LogPosition;
 }
 
@@ -35,10 +37,11 @@ export class PowerCuts {
     nowUs: number,
   ): Voter[] {
     const unproven = running
-      .filter(({ isInDoubt }) => isInDoubt)
+      .filter(({ isInDoubt, isRecovering }) => isInDoubt && !isRecovering)
       .map((voter) => {
-        const reached = running.filter((other) => reaches(voter, other));
-        return { voter, reached, ...this.#waitOf(voter, reached, size, nowUs) };
+        const heard = running.filter((other) => reaches(voter, other));
+        const reached = heard.filter(({ isRecovering }) => !isRecovering);
+        return { voter, reached, ...this.#waitOf(voter, heard, size, nowUs) };
       })
       .filter(({ reached, met, longest }) => {
         const isVouchedFor = reached.filter((one) => !one.isInDoubt).length > (size - 1) / 2;

@@ -34,6 +34,7 @@ function cluster() {
       const logDisk = { isHealthy: true, doubt: after && {}, durable };
       change(id, { state: "up", process: {}, logDisk });
     },
+    loseChatFile: (id: number) => change(id, { state: "starting", chatFileLost: true }),
     stop: (id: number) => change(id, { state: "down" }),
     runUntil(seconds: number) {
       for (; nowUs < seconds * 1e6; nowUs += STEP_US) health.sample();
@@ -83,6 +84,18 @@ test("P7: the wait takes 5 s from when a majority runs, and from when a longer l
   start(4, 9, "power cut");
   runUntil(60);
   expect(servedSince()).toBe(35);
+});
+
+test.for([
+  { length: 5, seconds: 5 },
+  { length: 9, seconds: 10 },
+])("P7: beside a voter with $length entries and no chat, the wait takes $seconds s", (given) => {
+  const { start, loseChatFile, runUntil, servedSince } = cluster();
+  for (const id of [1, 2, 3]) start(id, 5, "power cut");
+  start(4, given.length);
+  loseChatFile(4);
+  runUntil(20);
+  expect(servedSince()).toBe(given.seconds);
 });
 
 test.for([
