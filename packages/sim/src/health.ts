@@ -127,10 +127,16 @@ export class Health {
       .withholding(
         running,
         voters.length,
-        (one, other) => this.#connected(one.server.name, other.server.name),
+        (one, other) => this.#canTalk(one.server, other.server),
         this.#now(),
       )
       .map(({ server }) => server);
+  }
+
+  /** A suspended process is as silent as one that is cut off. */
+  #canTalk(one: Server, other: Server): boolean {
+    const areAwake = one.suspendedBy === undefined && other.suspendedBy === undefined;
+    return one === other || (areAwake && this.#connected(one.name, other.name));
   }
 
   #connected(a: string, b: string): boolean {
