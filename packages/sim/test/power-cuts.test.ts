@@ -36,6 +36,8 @@ function cluster() {
     },
     loseChatFile: (id: number) => change(id, { state: "starting", chatFileLost: true }),
     stop: (id: number) => change(id, { state: "down" }),
+    suspend: (id: number) => change(id, { suspendedBy: {} }),
+    resume: (id: number) => change(id, { suspendedBy: undefined }),
     runUntil(seconds: number) {
       for (; nowUs < seconds * 1e6; nowUs += STEP_US) health.sample();
     },
@@ -84,6 +86,16 @@ test("P7: the wait takes 5 s from when a majority runs, and from when a longer l
   start(4, 9, "power cut");
   runUntil(60);
   expect(servedSince()).toBe(35);
+});
+
+test("P7: the wait does not run while the majority needs a suspended voter", () => {
+  const { start, suspend, resume, runUntil, servedSince } = cluster();
+  for (const id of [1, 2, 3]) start(id, 5, "power cut");
+  suspend(3);
+  runUntil(8);
+  resume(3);
+  runUntil(30);
+  expect(servedSince()).toBe(13);
 });
 
 test.for([
