@@ -191,6 +191,23 @@ test("read marks are proposed together, before their session's next write, and a
   expect(await proposed(HELD_MS_MAX)).toEqual(["markRead", "markRead"]);
 });
 
+test("all read marks that a closing tab has sent count, also those that had to wait", async () => {
+  const { world, newRoom, arrive, say } = await office();
+  const roomIds = [];
+  while (roomIds.length < 100) roomIds.push(await newRoom(`room ${roomIds.length}`));
+  const ann = await arrive(roomIds, {});
+  for (const roomId of roomIds) await say(roomId);
+  world.log.proposed.length = 0;
+  const requests = roomIds.flatMap((roomId) => [
+    ann.request("markRead", { roomId, seq: 1 }),
+    ann.request("setRoomPreference", { roomId, markedSeq: 0 }),
+  ]);
+  ann.frame({ requests });
+  ann.end();
+  await world.clock.advance(1_000);
+  expect(world.log.proposed.length).toBe(requests.length);
+});
+
 test("in a room whose members are not all loaded, those who show it get each author", async () => {
   const { world, newRoom, arrive, say, forget } = await office();
   const roomId = await newRoom("all");

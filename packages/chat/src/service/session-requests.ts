@@ -139,6 +139,13 @@ export function timeoutMsOf(request: Request): number {
     : Math.min(timeoutMs, LIMITS.requestTimeoutMsMax);
 }
 
+/** A tab sends its last read marks as it closes and can't repeat them, so only a deadline ends them. */
+export function outlastsSession({ op }: Request): boolean {
+  return (
+    op?.$case === "markRead" || (op?.$case === "setRoomPreference" && op.value.markedSeq === 0)
+  );
+}
+
 const RUNNING_MAX = 4;
 const BACKLOG_POLL_MS = 20;
 

@@ -33,7 +33,12 @@ import type { ReadReceipts } from "./read-receipts.ts";
 import type { Replica } from "./replica.ts";
 import { SessionOutlet } from "./session-outlet.ts";
 import type { SessionRegistry } from "./session-registry.ts";
-import { type RequestRunner, SessionRequests, timeoutMsOf } from "./session-requests.ts";
+import {
+  outlastsSession,
+  type RequestRunner,
+  SessionRequests,
+  timeoutMsOf,
+} from "./session-requests.ts";
 import { Subscription, type SubscriptionParts } from "./subscription.ts";
 import type { Typing } from "./typing.ts";
 
@@ -313,7 +318,7 @@ export class Session implements SessionHandler, Flushable {
         identity: this.#identity,
         remote: this.#remote,
         deadlineMs: this.#parts.clock.monotonicMs() + timeoutMsOf(request),
-        signal: this.#abort.signal,
+        signal: outlastsSession(request) ? undefined : this.#abort.signal,
         onSignIn: this.#onSignIn,
       };
       const markBatches = this.#outlet.isQuiet ? this.#parts.markBatches : undefined;
