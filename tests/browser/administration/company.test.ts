@@ -12,7 +12,7 @@ import { TestProvider } from "../../harness/provider.ts";
 import { hasNoViolations } from "../chromium.ts";
 import { type Stage, stageForTest } from "../stage.ts";
 import { say } from "../steps/composer.ts";
-import { delivered } from "../steps/messages.ts";
+import { actOn, delivered } from "../steps/messages.ts";
 import {
   confirming,
   fullyLoaded,
@@ -289,11 +289,8 @@ describe("a team", () => {
     await boss.getByRole("img", { name: ":ship_it:" }).waitFor();
     await say(ada, "At 10:30:45 :ship_it: :unknown:");
     const pictures = ada.getByRole("log").getByRole("img", { name: ":ship_it:" });
-    await pictures.hover();
-    await ada
-      .getByRole("button", { name: /^Add.* reaction/ })
-      .last()
-      .click();
+    await pictures.waitFor();
+    await actOn(ada.locator(".message", { hasText: "At 10:30:45" }), "Add reaction");
     await ada.getByRole("gridcell", { name: "ship_it" }).waitFor();
     await ada.getByRole("gridcell", { name: "ship_it" }).click();
     await ada.getByRole("button", { name: ":ship_it:, 1" }).getByRole("img").waitFor();

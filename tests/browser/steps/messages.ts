@@ -1,6 +1,7 @@
-import type { Locator, Page } from "playwright-core";
+import { errors, type Locator, type Page } from "playwright-core";
+import { until } from "../../harness/until.ts";
 
-/** Does an action such as "Quote". No row may arrive meanwhile: it would move this one. */
+/** Does an action such as "Quote". */
 export async function actOn(
   message: Locator,
   name: string,
@@ -11,14 +12,35 @@ export async function actOn(
   const button = message.locator(".actions").getByRole("button", { name, exact: true });
   // The row is replaced when its message is committed.
   await message.locator(DELIVERED).waitFor();
-  await message.hover();
-  await message.locator(MORE).waitFor();
-  if ((await button.count()) > 0) return button.click();
-  await message.locator(MORE).click();
+  const more = message.locator(MORE);
+  await pointAt(message, () => more.isVisible());
+  if ((await button.count()) > 0) return pointAt(message, () => tryToClick(button));
+  await pointAt(message, () => tryToClick(more));
   await item.click();
 }
 
 const MORE = '.actions [aria-haspopup="menu"]';
+const CLICK_MS_MAX = 5_000;
+/** In Playwright's log of a click that went through, and only its return was late. */
+const CLICKED = /performing click action(?![\s\S]*intercepts pointer events)/;
+
+/**
+ * A row offers its actions only under the pointer, and a new row or read receipt moves it away from
+ * there. So the pointer follows the row until `isDone`.
+ */
+function pointAt(row: Locator, isDone: () => Promise<boolean>): Promise<void> {
+  return until(() => row.hover().then(isDone), `the actions of ${row}`);
+}
+
+async function tryToClick(button: Locator): Promise<boolean> {
+  try {
+    await button.click({ timeout: CLICK_MS_MAX });
+    return true;
+  } catch (error) {
+    if (error instanceof errors.TimeoutError) return CLICKED.test(error.message);
+    throw error;
+  }
+}
 
 /** Holds a finger on a part of the row until its menu opens. */
 export async function longPress(row: Locator, part = ".body"): Promise<void> {
