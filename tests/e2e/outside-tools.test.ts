@@ -1,20 +1,49 @@
 // Any gRPC tool can use the server: one that reads reflection (buf curl), and stock gRPC with the
 // .proto files from disk. Neither knows anything else of this project.
+import { randomUUIDv7 } from "node:crypto";
 import { status } from "@grpc/grpc-js";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { bufCurl, type Curled } from "../harness/buf-curl.ts";
 import { DevCluster } from "../harness/dev-cluster.ts";
-import { sameStateEverywhere } from "../harness/oracle.ts";
 import { leaderOf } from "../harness/status.ts";
-import { failureOf, reasonOf, Stranger } from "../harness/stranger.ts";
+import { type Fields, failureOf, reasonOf, Stranger } from "../harness/stranger.ts";
 import { until } from "../harness/until.ts";
 
 let cluster: DevCluster;
 const strangers: Stranger[] = [];
 
+/**
+ * As docs/reference/errors.md tells every client. A follower answers UNAVAILABLE after applying
+ * nothing for half a second, which happens on a busy machine.
+ */
+async function repeatWhileUnavailable<T>(
+  call: () => Promise<T>,
+  isUnavailable: (outcome: T) => boolean,
+): Promise<T> {
+  let outcome!: T;
+  await until(async () => {
+    outcome = await call();
+    return !isUnavailable(outcome);
+  }, "an answer other than UNAVAILABLE");
+  return outcome;
+}
+
+class RepeatingStranger extends Stranger {
+  override async chat(method: string, request: Fields = {}): Promise<Fields> {
+    // A request that has no such field ignores it.
+    const withId = { request_id: randomUUIDv7(), ...request };
+    const [outcome] = await repeatWhileUnavailable(
+      () => Promise.allSettled([super.chat(method, withId)]),
+      ([one]) => one.status === "rejected" && one.reason.code === status.UNAVAILABLE,
+    );
+    if (outcome.status === "rejected") throw outcome.reason;
+    return outcome.value;
+  }
+}
+
 /** A stock client of one node. */
 function stranger(nodeId: number, token = ""): Stranger {
-  const one = new Stranger(cluster.node(nodeId).grpc, token);
+  const one = new RepeatingStranger(cluster.node(nodeId).grpc, token);
   strangers.push(one);
   return one;
 }
@@ -44,8 +73,13 @@ describe("buf curl, through reflection", { timeout: MANY_PROCESSES_MS_MAX }, () 
     const { token, nodeId = 1, isEnough } = options;
     const header = token === undefined ? [] : ["-H", `authorization: Bearer ${token}`];
     const url = `http://${cluster.node(nodeId).grpc}/${method}`;
-    return bufCurl([...header, "-d", JSON.stringify(body), url], isEnough);
+    return repeatWhileUnavailable(
+      () => bufCurl([...header, "-d", JSON.stringify(body), url], isEnough),
+      ({ output }) => output.includes('"code": "unavailable"'),
+    );
   }
+
+  const withId = (request: object) => ({ ...request, request_id: randomUUIDv7() });
 
   test("lists and describes the services, the standard health service among them", async () => {
     const list = await bufCurl(["--list-services", `http://${cluster.node(2).grpc}`]);
@@ -58,7 +92,7 @@ describe("buf curl, through reflection", { timeout: MANY_PROCESSES_MS_MAX }, () 
 
   test("registers, logs in, makes a room, sends, reads, follows and compares", async () => {
     const account = { username: "curly", password: "a long password", display_name: "Curly" };
-    const registered = await curl("parley.v1.Chat/Register", account);
+    const registered = await curl("parley.v1.Chat/Register", withId(account));
     expect(registered.replies[0], registered.output).toMatchObject({
       account: { username: "curly", displayName: "Curly" },
     });
@@ -66,15 +100,14 @@ describe("buf curl, through reflection", { timeout: MANY_PROCESSES_MS_MAX }, () 
     expect(login.code, login.output).not.toBe(0);
     expect(login.output).toContain("display_name");
     const { username, password } = account;
-    // A node that is behind waits only a second for a new account or token.
-    await sameStateEverywhere(cluster);
-    const signedIn = await curl("parley.v1.Chat/Login", { username, password }, { nodeId: 2 });
+    const signedIn = await curl("parley.v1.Chat/Login", withId({ username, password }), {
+      nodeId: 2,
+    });
     expect(signedIn.replies[0], signedIn.output).toMatchObject({ token: expect.any(String) });
     const token = String(signedIn.replies[0]?.token);
-    await sameStateEverywhere(cluster);
 
     const room = { name: "curls", visibility: "ROOM_VISIBILITY_PUBLIC" };
-    const made = await curl("parley.v1.Chat/CreateRoom", room, { token, nodeId: 3 });
+    const made = await curl("parley.v1.Chat/CreateRoom", withId(room), { token, nodeId: 3 });
     expect(made.replies[0], made.output).toMatchObject({ room: { id: expect.any(String) } });
     const room_id = (made.replies[0]?.room as { id: string } | undefined)?.id ?? "";
     const send = { room_id, body: "from buf", client_message_id: "curl-1" };
@@ -130,16 +163,18 @@ describe("stock gRPC with the .proto files", () => {
     readonly reply_to_seq: number;
   }
 
-  async function register(nodeId: number, username: string): Promise<Stranger> {
+  async function register(
+    nodeId: number,
+    username: string,
+    fields: Fields = {},
+  ): Promise<Stranger> {
     const one = stranger(nodeId);
     const request = { username, password: "a long password", display_name: `The ${username}` };
-    const { account, token } = await one.chat("Register", request);
+    const { account, token } = await one.chat("Register", { ...request, ...fields });
     expect(account).toMatchObject({ username, display_name: `The ${username}` });
     expect((account as { id: number }).id).toBeGreaterThan(0);
     expect(token).toMatch(/^\S{20,}$/);
     one.token = String(token);
-    // A node that is behind waits only a second for a new account or token.
-    await sameStateEverywhere(cluster);
     return one;
   }
 
@@ -172,7 +207,8 @@ describe("stock gRPC with the .proto files", () => {
   };
 
   test("Register without a request_id, Login, and the fields of Account", async () => {
-    const nils = await register(1, "nils");
+    // Such a write can't be repeated, so it goes to the leader.
+    const nils = await register(await leaderOf(cluster), "nils", { request_id: "" });
     const taken = await failureOf(
       stranger(3).chat("Register", { username: "ANN", password: "a long password" }),
     );
