@@ -4,9 +4,8 @@ import { webSocketTransport } from "@parley/client/browser";
 import { grpcTransport } from "@parley/client/grpc";
 import { BotTokenKind, RoomVisibility, Error as WireError } from "@parley/protocol";
 import { expect, onTestFinished, test } from "vitest";
-import { bufCurl } from "../harness/buf-curl.ts";
+import { bufCurl, CALL_MS_MAX } from "../harness/buf-curl.ts";
 import { DevCluster } from "../harness/dev-cluster.ts";
-import { sameStateEverywhere } from "../harness/oracle.ts";
 
 test("a refusal of the state machine has its id and values in sessions, calls and JSON", async () => {
   const cluster = await DevCluster.start(3);
@@ -40,29 +39,25 @@ test("a refusal of the state machine has its id and values in sessions, calls an
     });
   }
 
-  // These callers try once, and a node that is behind waits only a second for a new token.
-  await sameStateEverywhere(cluster);
+  // These callers don't repeat a request by themselves, and a busy follower answers UNAVAILABLE.
   const authorization = `Bearer ${ann.token}`;
   const body = JSON.stringify(request);
   for (const origin of origins) {
     const headers = { authorization, "content-type": "application/json" };
-    const answer = await fetch(`${origin}/v1/Chat/CreateBotToken`, {
-      method: "POST",
-      headers,
-      body,
-    });
-    expect(await answer.json()).toMatchObject({ error: { message, message_reference: reference } });
+    const post = () => fetch(`${origin}/v1/Chat/CreateBotToken`, { method: "POST", headers, body });
+    await expect
+      .poll(async () => (await post()).json())
+      .toMatchObject({ error: { message, message_reference: reference } });
   }
 
   const method = `http://${cluster.addresses[0]}/parley.v1.Chat/CreateBotToken`;
-  const { output } = await bufCurl([
-    "-v",
-    "-H",
-    `authorization: ${authorization}`,
-    "-d",
-    body,
-    method,
-  ]);
-  const encoded = Buffer.from(/parley-error-bin: (\S+)/i.exec(output)?.[1] ?? "", "base64");
-  expect(WireError.decode(encoded), output).toMatchObject({ message, messageReference: reference });
+  const errorOfCall = async () => {
+    const flags = ["-v", "-H", `authorization: ${authorization}`, "-d", body];
+    const { output } = await bufCurl([...flags, method]);
+    const encoded = /parley-error-bin: (\S+)/i.exec(output)?.[1];
+    return encoded ? WireError.decode(Buffer.from(encoded, "base64")) : { output };
+  };
+  await expect
+    .poll(errorOfCall, { timeout: CALL_MS_MAX })
+    .toMatchObject({ message, messageReference: reference });
 });

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 
 const BUF = fileURLToPath(new URL("../../node_modules/.bin/buf", import.meta.url));
 /** A call takes half a second on an idle machine. */
-const CALL_MS_MAX = 60_000;
+export const CALL_MS_MAX = 60_000;
 
 export interface Curled {
   /** Its exit code; -1 = it was stopped. */
