@@ -139,7 +139,7 @@ export function timeoutMsOf(request: Request): number {
     : Math.min(timeoutMs, LIMITS.requestTimeoutMsMax);
 }
 
-/** A tab sends its last read marks as it closes and can't repeat them, so only a deadline ends them. */
+/** A closing tab can't repeat its last read marks, so only their deadline ends them. */
 export function outlastsSession({ op }: Request): boolean {
   return (
     op?.$case === "markRead" || (op?.$case === "setRoomPreference" && op.value.markedSeq === 0)
