@@ -120,6 +120,20 @@ test("P12: a deactivation that names a leaver's address stops mail to it", async
   expect(company.story).toContain("nina gets the address tom@work.test");
 });
 
+test("P12: an unused invitation is unclaimed again once the import that named it is undone", async () => {
+  const steps: Story["steps"] = [
+    ["createAccount", [0, 100235, 648108026, 1007011998, 26188635, 947586315]],
+    ["invite all who wait", [988440746, 867070055, 531570285, 658405592, 414259313, 723317192]],
+    ["importRoom", [134864626, 246202897, 928639031, 274890558, 562980776, 196886864]],
+    ["undoImports", [62267221, 962419473, 881481868, 904703222, 739701685, 605487624]],
+    ["createAccount", [676657252, 470658162, 422714857, 926674563, 629513913, 154041248]],
+  ];
+  const company = await expectNoBreach({ sharesIds: true, needsGroups: false, steps }, 1);
+  expect(company.story.join("\n")).toMatch(
+    /importPerson \{"name":"nina".*undoImports.*lea createAccount \{"username":"nina"/s,
+  );
+});
+
 test.for([
   ["0.3.0", STATE_VERSION_0_3_0, storiesAbout("accounts", THEMES.accounts)],
   ["0.4.0", STATE_VERSION_0_4_0, fc.oneof(storiesAbout("accounts"), storiesAbout("apps"))],

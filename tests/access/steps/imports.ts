@@ -24,10 +24,11 @@ import {
   Kind,
 } from "../../../packages/chat/src/features/identity/credential-store.ts";
 import { mailboxOf } from "../../../packages/chat/src/features/identity/mail-store.ts";
+import { originOf, Source } from "../../../packages/chat/src/features/identity/origins.ts";
 import { wasImported } from "../../../packages/chat/src/features/shared/import-store.ts";
 import { isHeld } from "../../../packages/chat/src/features/shared/retention-store.ts";
 import { isDirect, isInUse, isPublic } from "../../../packages/chat/src/state/access.ts";
-import type { AccountRow } from "../../../packages/chat/src/state/tables.ts";
+import type { AccountRow, RoomRow } from "../../../packages/chat/src/state/tables.ts";
 import { Breach, type Company, type Person, SCIM_SECRET } from "../company.ts";
 import { signedIn } from "../tries.ts";
 import { entryOf, slackId } from "../workspace.ts";
@@ -139,6 +140,7 @@ async function undo(turn: Turn, company: Company, importId?: number): Promise<vo
   const gone = [...accountIds].filter(
     ([, id]) => company.isGone(id) && wasImported(company.rows, id),
   );
+  const imported = company.accounts.filter(({ id }) => wasImported(company.rows, id));
   for (let isDone = false; !isDone; ) {
     const reply = await (importId === undefined
       ? company.call("undoImports", {}, token, { isImport: true })
@@ -149,6 +151,21 @@ async function undo(turn: Turn, company: Company, importId?: number): Promise<vo
   for (const [key, id] of roomIds) if (!wasImported(company.rows, id)) roomIds.delete(key);
   leavers.clear();
   for (const [person] of gone) leavers.add(person);
+  for (const { id } of imported)
+    if (isBareInvitation(company, id)) company.factsOf(id).holder = undefined;
+}
+
+/** An admin made it, nobody has used it, nothing names its person, and it is in no private room. */
+function isBareInvitation({ rows, people }: Company, accountId: number): boolean {
+  const account = rows.account(accountId);
+  if (account === undefined || account.deleted || isInUse(account) || account.inDirectory)
+    return false;
+  return (
+    originOf(rows, accountId).source === Source.admin &&
+    !wasImported(rows, accountId) &&
+    !people.some(({ record }) => record?.accountId === accountId) &&
+    [...rows.roomIdsOf(accountId)].every((id) => isPublic(rows.room(id) as RoomRow))
+  );
 }
 
 async function moveToSecondChat(turn: Turn, company: Company): Promise<void> {
