@@ -1,5 +1,10 @@
 // While all is well, a run prints a line of progress now and then, what it skipped, and its totals.
-import { MinimalReporter, type TestModule, type TestSpecification } from "vitest/node";
+import {
+  MinimalReporter,
+  type TestCase,
+  type TestModule,
+  type TestSpecification,
+} from "vitest/node";
 
 const PROGRESS_EVERY_MS = 30_000;
 
@@ -12,6 +17,16 @@ export class QuietReporter extends MinimalReporter {
     super.onTestRunStart(files);
     this.#files = files.length;
     this.#filesDone = 0;
+  }
+
+  /** The soak's own report comes hours later, and not at all if it is interrupted. */
+  override onTestCaseResult(test: TestCase): void {
+    super.onTestCaseResult(test);
+    if (this.ctx.config.mode !== "soak") return;
+    const { state, errors = [] } = test.result();
+    if (state !== "failed") return;
+    this.log(` FAILED ${test.module.relativeModuleId} > ${test.fullName}`);
+    for (const error of errors) this.ctx.logger.printError(error, { project: test.project });
   }
 
   override onTestModuleEnd(file: TestModule): void {
