@@ -235,7 +235,13 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
     ],
     caughtBy: ["P8 safe growth", NODE_STOPS],
     seedsMax: 6,
-    worlds: { ...SLOW_SNAPSHOTS, spares: 2 },
+    // One leader must change the membership and then send a snapshot that it made before.
+    worlds: {
+      ...SLOW_SNAPSHOTS,
+      ...onlyFaults({ kill: 1, "crash-while-copying": 2 }, 1_500_000),
+      spares: 2,
+      tuning: { ...SLOW_SNAPSHOTS.tuning, copyIdleMs: 20_000 },
+    },
   },
   {
     name: "removed-in-one-entry",
