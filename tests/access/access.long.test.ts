@@ -134,6 +134,21 @@ test("P12: an unused invitation is unclaimed again once the import that named it
   );
 });
 
+test("P13: an undone import no longer matches an account that is deactivated later", async () => {
+  const steps: Story["steps"] = [
+    ["move the team to a second chat", [639501250, 367184784, 20774773, 300793867, 837602081, 0]],
+    ["importMembers", [110948433, 1003268532, 1045843939, 396981208, 95582565, 775455956]],
+    ["undoImport", [356705751, 33780934, 741489733, 393090474, 620018823, 695649448]],
+    ["provisionPerson", [731780414, 611014895, 772520899, 463701078, 723592065, 839154206]],
+    ["provisionPerson", [415164289, 478996260, 96165795, 1047800051, 54352166, 627546474]],
+    ["undoImports", [336154075, 387734446, 131877208, 282126421, 251784076, 225885507]],
+    ["importUserGroup", [3879268, 90967148, 933406867, 373584996, 435541279, 215084841]],
+  ];
+  const { rows } = await expectNoBreach({ sharesIds: false, needsGroups: false, steps }, 1);
+  expect(rows.accountByName("tom")?.deactivated).toBe(true);
+  expect(rows.accountByName("tom2")?.deactivated).toBe(false);
+});
+
 test.for([
   ["0.3.0", STATE_VERSION_0_3_0, storiesAbout("accounts", THEMES.accounts)],
   ["0.4.0", STATE_VERSION_0_4_0, fc.oneof(storiesAbout("accounts"), storiesAbout("apps"))],

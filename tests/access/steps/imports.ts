@@ -25,7 +25,7 @@ import {
 } from "../../../packages/chat/src/features/identity/credential-store.ts";
 import { mailboxOf } from "../../../packages/chat/src/features/identity/mail-store.ts";
 import { originOf, Source } from "../../../packages/chat/src/features/identity/origins.ts";
-import { wasImported } from "../../../packages/chat/src/features/shared/import-store.ts";
+import { KEYS_OF, wasImported } from "../../../packages/chat/src/features/shared/import-store.ts";
 import { isHeld } from "../../../packages/chat/src/features/shared/retention-store.ts";
 import { isDirect, isInUse, isPublic } from "../../../packages/chat/src/state/access.ts";
 import type { AccountRow, RoomRow } from "../../../packages/chat/src/state/tables.ts";
@@ -74,10 +74,14 @@ function filesFor(client: Pick<ParleyClient, "call">): FileHandling {
   };
 }
 
+/** Undefined for the keys of other chats, such as the one from which the team has moved. */
+function personInWorkspace({ people }: Company, key: string): Person | undefined {
+  return people.find(({ name }) => [name, slackId(name)].includes(key.split(" ").at(-1) ?? ""));
+}
+
 async function importHistory(turn: Turn, company: Company, { isFull = false } = {}): Promise<void> {
   const { workspace } = company;
-  const personOf = (key: string) =>
-    company.people.find(({ name }) => [name, slackId(name)].includes(key.split(" ").at(-1) ?? ""));
+  const personOf = (key: string) => personInWorkspace(company, key);
   const client = clientOf(company, turn.owner().token, ({ key, email }, accountId) => {
     const person = personOf(key);
     if (person === undefined) return;
@@ -137,8 +141,13 @@ async function importHistory(turn: Turn, company: Company, { isFull = false } = 
 async function undo(turn: Turn, company: Company, importId?: number): Promise<void> {
   const { token } = turn.owner();
   const { accountIds, leavers, roomIds } = company.workspace;
+  // An earlier undo may have ended the match while the account was active.
+  const isMatched = (person: Person, id: number) =>
+    company.rows.db
+      .all(KEYS_OF, id)
+      .some(({ sourceKey }) => personInWorkspace(company, sourceKey) === person);
   const gone = [...accountIds].filter(
-    ([, id]) => company.isGone(id) && wasImported(company.rows, id),
+    ([person, id]) => company.isGone(id) && (leavers.has(person) || isMatched(person, id)),
   );
   const imported = company.accounts.filter(({ id }) => wasImported(company.rows, id));
   for (let isDone = false; !isDone; ) {
