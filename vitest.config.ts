@@ -17,7 +17,12 @@ const CORES = availableParallelism();
 // Threads load the sources anew in each test, which takes twice as long without a cache.
 process.env.NODE_COMPILE_CACHE ??= join(ROOT, "node_modules/.cache/parley-tests");
 
-const IN_MEMORY: Options = { maxWorkers: CORES };
+const IN_MEMORY: Options = {
+  maxWorkers: CORES,
+  maxConcurrency: CORES,
+  // Node warns whenever the page asks for its own `localStorage`.
+  execArgv: ["--no-experimental-webstorage"],
+};
 /** These tests spend about half of their time waiting. */
 const WITH_SERVERS: Options = {
   maxWorkers: 2 * CORES,
@@ -55,8 +60,7 @@ function loaderFor(file: string): keyof typeof LOADERS {
 
 const LOADERS = {
   node: { experimental: { viteModuleRunner: false, nodeLoader: false } },
-  // Node warns whenever the page asks for its own `localStorage`.
-  vite: { execArgv: ["--no-experimental-webstorage"] },
+  vite: {},
   // A mock would outlast its file in a shared process.
   mocks: { isolate: true },
 } satisfies Record<string, Options>;
