@@ -75,7 +75,17 @@ export function verdictOf(
   return caughtBy.includes(found) ? "caught" : "elsewhere";
 }
 
-async function withoutBug(mutant: Mutant, seed: number): Promise<Hunt["control"]> {
+/** By worlds and seed. Many bugs share their worlds, and a seed always runs the same way. */
+const controls = new Map<Mutant["worlds"], Map<number, Promise<Hunt["control"]>>>();
+
+function withoutBug(mutant: Mutant, seed: number): Promise<Hunt["control"]> {
+  const bySeed = controls.get(mutant.worlds) ?? new Map<number, Promise<Hunt["control"]>>();
+  const control = bySeed.get(seed) ?? runControl(mutant, seed);
+  controls.set(mutant.worlds, bySeed.set(seed, control));
+  return control;
+}
+
+async function runControl(mutant: Mutant, seed: number): Promise<Hunt["control"]> {
   let control: Hunt["control"];
   await runSeeds({
     seeds: [seed],
