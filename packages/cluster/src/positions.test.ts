@@ -1,5 +1,6 @@
 import { type Entry, NO_BYTES } from "@parley/raft";
 import { expect, test } from "vitest";
+import type { LogPosition } from "./ports.ts";
 import { continuation } from "./positions.ts";
 
 /** Entries from `first` on, with these terms. */
@@ -17,6 +18,7 @@ test.each([
   expect(continuation(salvage, END)).toEqual(taken);
 });
 
-test("a lone voter takes what goes on in another term", () => {
-  expect(continuation([run(5, 2)], END, true)).toEqual(run(5, 2));
+test("it takes what goes on in another term, if that term's leader had its last entry", () => {
+  const leaderHad = (term: number, { index }: LogPosition) => term === 2 && index === END.index;
+  expect(continuation([run(5, 2), run(6, 3)], END, leaderHad)).toEqual(run(5, 2));
 });

@@ -15,19 +15,21 @@ export function holds(run: readonly Entry[], { index, term }: LogPosition): bool
 
 /**
  * The salvaged entries that are known to follow `last`. Adjacent indexes prove nothing where the
- * term changes, since the gap may have replaced `last`. Only a lone voter never replaces entries.
+ * term changes, since the gap may have replaced `last`. `leaderHad` tells whether the leader of a
+ * term is known to have had an entry all the same.
  */
 export function continuation(
   salvage: readonly (readonly Entry[])[],
   last: LogPosition,
-  isAlone = false,
+  leaderHad: (term: number, position: LogPosition) => boolean = () => false,
 ): Entry[] {
   for (const run of salvage) {
     const from = last.index + 1 - (run[0]?.index ?? 0);
-    const end = run.at(-1);
-    if (from < 0 || from >= run.length || end === undefined) continue;
-    const follows = from > 0 ? holds(run, last) : isAlone || run[0]?.term === last.term;
-    if (follows) return [...run.slice(from), ...continuation(salvage, end, isAlone)];
+    const [next, end] = [run[from], run.at(-1)];
+    if (next === undefined || end === undefined) continue;
+    const follows =
+      from > 0 ? holds(run, last) : next.term === last.term || leaderHad(next.term, last);
+    if (follows) return [...run.slice(from), ...continuation(salvage, end, leaderHad)];
   }
   return [];
 }

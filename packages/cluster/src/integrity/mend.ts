@@ -19,15 +19,20 @@ export async function mendLog(found: LogState, mending: Mending): Promise<LogSta
   const { ports, applied, isAlone } = mending;
   if (found.doubt === undefined && applied.index <= found.lastIndex) return found;
   const { salvage = [] } = found;
+  // A lone voter never replaces entries. Otherwise, what the node has applied was committed by its
+  // present term, so that term's leader has it (Leader Completeness).
+  const leaderHad = (term: number, last: LogPosition): boolean =>
+    isAlone ||
+    (term === found.hardState.term && last.index === applied.index && last.term === applied.term);
   let log = found;
-  let entries = continuation(salvage, endOf(log), isAlone);
+  let entries = continuation(salvage, endOf(log), leaderHad);
   if (!holds(entries, applied) && !(await hasApplied(log, mending))) {
     await noteLoss(log, mending);
     await ports.store.checkpoint();
     const first = salvage.find((run) => holds(run, applied))?.[0];
     const { index, term } = first && first.index > log.compactedIndex ? first : applied;
     log = await ports.logStore.skipTo({ index, term });
-    entries = continuation(salvage, endOf(log), isAlone);
+    entries = continuation(salvage, endOf(log), leaderHad);
   }
   const last = entries.at(-1);
   if (last === undefined) return log;
