@@ -114,10 +114,14 @@ async function viewOf(client: ParleyClient, everything: ReadonlyMap<number, Mess
   for (const { id, name, peer, role, visibility, threads } of (await client.call("listRooms", {}))
     .rooms) {
     const { messages } = await client.call("history", { roomId: id, limit: 200 });
+    const visible = messages.filter(({ deleted }) => !deleted);
+    // A newcomer may follow a thread of which they see only deleted replies, which no export has.
+    const visibleRoots = new Set(visible.map(({ seq, threadRootSeq }) => threadRootSeq || seq));
+    const followed = threads.filter(({ threadRootSeq }) => visibleRoots.has(threadRootSeq));
     rooms.push({
       ...{ name: name || peer?.username, role, visibility },
-      messages: messages.filter(({ deleted }) => !deleted).map(shown),
-      follows: threads.flatMap(({ threadRootSeq }) => wordAt(id, threadRootSeq) ?? []),
+      messages: visible.map(shown),
+      follows: followed.flatMap(({ threadRootSeq }) => wordAt(id, threadRootSeq) ?? []),
     });
   }
   return rooms.sort((x, y) => JSON.stringify(x).localeCompare(JSON.stringify(y)));
