@@ -25,7 +25,8 @@ export function continuation(
 ): Entry[] {
   for (const run of salvage) {
     const from = last.index + 1 - (run[0]?.index ?? 0);
-    const [next, end] = [run[from], run.at(-1)];
+    const next = run[from];
+    const end = run.at(-1);
     if (next === undefined || end === undefined) continue;
     const follows =
       from > 0 ? holds(run, last) : next.term === last.term || leaderHad(next.term, last);
