@@ -15,6 +15,7 @@ const NAMES = ["bob", "cy", "dee", "eve"];
 const LINK = /\[(link \d+)\]\((?:http:\/\/[^/]+)?\/r\/(\d+)(?:\/(\d+))?[^)]*\)/g;
 
 type Home = Awaited<ReturnType<typeof home>>;
+type Side = "exported" | "imported";
 
 /** The first of the people is the owner. Whatever the chat refuses is simply left out. */
 async function live(
@@ -77,7 +78,11 @@ async function live(
 }
 
 /** Without ids and numbers. A message goes by its first word, and an account by its username. */
-async function viewOf(client: ParleyClient, everything: ReadonlyMap<number, Message[]>) {
+async function viewOf(
+  client: ParleyClient,
+  everything: ReadonlyMap<number, Message[]>,
+  side: Side,
+) {
   const { accounts } = await client.call("listAccounts", {});
   const nameOf = (id: number) => accounts.find((one) => one.id === id)?.username ?? "";
   const wordAt = (roomId: number, seq: number) =>
@@ -116,8 +121,11 @@ async function viewOf(client: ParleyClient, everything: ReadonlyMap<number, Mess
     const { messages } = await client.call("history", { roomId: id, limit: 200 });
     const visible = messages.filter(({ deleted }) => !deleted);
     // A newcomer may follow a thread of which they see only deleted replies, which no export has.
+    // That follow must be gone after the import.
     const visibleRoots = new Set(visible.map(({ seq, threadRootSeq }) => threadRootSeq || seq));
-    const followed = threads.filter(({ threadRootSeq }) => visibleRoots.has(threadRootSeq));
+    const followed = threads.filter(
+      ({ threadRootSeq }) => side === "imported" || visibleRoots.has(threadRootSeq),
+    );
     rooms.push({
       ...{ name: name || peer?.username, role, visibility },
       messages: visible.map(shown),
@@ -127,7 +135,7 @@ async function viewOf(client: ParleyClient, everything: ReadonlyMap<number, Mess
   return rooms.sort((x, y) => JSON.stringify(x).localeCompare(JSON.stringify(y)));
 }
 
-async function viewsOf({ ann }: Home, people: readonly ParleyClient[]) {
+async function viewsOf({ ann }: Home, people: readonly ParleyClient[], side: Side) {
   const { exportId } = await ann.call("beginExport", { everything: true });
   const { rooms } = await ann.call("exportRooms", { exportId });
   const everything = new Map<number, Message[]>();
@@ -138,7 +146,7 @@ async function viewsOf({ ann }: Home, people: readonly ParleyClient[]) {
   return {
     held: rooms.filter(({ hold }) => hold).map(({ room }) => room?.name),
     crew: members.accounts.map(({ username }) => username).sort(),
-    views: await Promise.all(people.map((one) => viewOf(one, everything))),
+    views: await Promise.all(people.map((one) => viewOf(one, everything, side))),
   };
 }
 
@@ -153,7 +161,7 @@ test.for(SEEDS)("PARLEY_SEED=%i", { timeout: 180_000 }, async (seed) => {
   for (const one of before.slice(1))
     after.push(await to.person((await one.call("getAccount", {})).account?.username ?? ""));
   await to.json(`import slack ${join(from.folder, "all.zip")} --yes --no-files`);
-  const expected = await viewsOf(from, before);
+  const expected = await viewsOf(from, before, "exported");
   expect(JSON.stringify(expected)).toMatch(/link \d+ to word/);
-  expect(await viewsOf(to, after)).toEqual(expected);
+  expect(await viewsOf(to, after, "imported")).toEqual(expected);
 });
