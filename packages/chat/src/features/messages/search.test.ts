@@ -737,7 +737,8 @@ test("a copy carries the index, and goes on from it", () => {
 interface Plain {
   readonly id: number;
   readonly roomId: number;
-  readonly author: string;
+  /** The names that mean its author after `from:`. */
+  readonly from: readonly string[];
   readonly words: readonly string[];
   readonly hasReaction: boolean;
   readonly isPinned: boolean;
@@ -753,13 +754,32 @@ function mentionedIn(list: unknown): readonly number[] {
   return room ? [0, ...accountIds] : accountIds;
 }
 
+/** By account id: the username, and the display name unless that is somebody's username. */
+function namesKnownTo(db: DatabaseSync, accountId: number): Map<number, string[]> {
+  const known = db
+    .prepare(
+      `SELECT a.id, a.username_key, iif(a.deleted, '', lower(a.display_name)) AS display_name
+       FROM accounts a JOIN accounts me ON me.id = ?
+       WHERE NOT me.guest OR a.id = me.id OR a.deleted OR EXISTS (
+         SELECT 1 FROM members own JOIN members other USING (room_id)
+         WHERE own.account_id = me.id AND own.role <> 0 AND other.account_id = a.id AND other.role <> 0)`,
+    )
+    .all(accountId);
+  const usernames = new Set(known.map((row) => row.username_key));
+  return new Map(
+    known.map(({ id, username_key, display_name }) => {
+      const names = usernames.has(display_name) ? [username_key] : [username_key, display_name];
+      return [Number(id), names.map(String)];
+    }),
+  );
+}
+
 /** Everything that an account may search, the newest first, straight from the tables. */
 function scan(db: DatabaseSync, accountId: number): Plain[] {
   const rows = db
     .prepare(
-      `SELECT m.id, m.room_id, a.username_key, m.body, m.reactions, m.pinned_revision, m.attachments, m.author_id, m.mentions
-       FROM messages m
-       JOIN accounts a ON a.id = m.author_id JOIN rooms r ON r.id = m.room_id
+      `SELECT m.id, m.room_id, m.body, m.reactions, m.pinned_revision, m.attachments, m.author_id, m.mentions
+       FROM messages m JOIN rooms r ON r.id = m.room_id
        JOIN members w ON w.room_id = m.room_id AND w.account_id = ?
        WHERE m.deleted = 0 AND r.deleted = 0 AND w.role <> 0
          AND (m.seq > w.hidden_up_to_seq OR w.joined_revision <= r.history_opened_revision) ORDER BY m.id DESC`,
@@ -767,10 +787,11 @@ function scan(db: DatabaseSync, accountId: number): Plain[] {
     .all(accountId);
   const account = db.prepare("SELECT blocked FROM accounts WHERE id = ?").get(accountId);
   const blocked = BlockList.decode((account?.blocked ?? NOBODY) as Uint8Array).accountIds;
+  const names = namesKnownTo(db, accountId);
   return rows.map((row) => ({
     id: Number(row.id),
     roomId: Number(row.room_id),
-    author: String(row.username_key),
+    from: names.get(Number(row.author_id)) ?? [],
     words: String(row.body)
       .toLowerCase()
       .split(/[^a-z]+/),
@@ -790,8 +811,8 @@ const ORACLES: readonly (readonly [string, Oracle])[] = [
   ["hel*", ({ words }) => words.some((word) => word.startsWith("hel"))],
   ["hel has:pin", ({ isPinned, words }) => isPinned && words.includes("hello")],
   ["hello again", ({ words }) => words.includes("hello") && words.includes("again")],
-  ["from:anna", ({ author }) => author === "anna"],
-  ["from:bob bet*", ({ author, words }) => author === "bob" && words.includes("better")],
+  ["from:anna", ({ from }) => from.includes("anna")],
+  ["from:bob bet*", ({ from, words }) => from.includes("bob") && words.includes("better")],
   ["has:reaction", ({ hasReaction }) => hasReaction],
   ["has:pin hello", ({ isPinned, words }) => isPinned && words.includes("hello")],
   ["has:mention", ({ mentioned }, id) => mentioned.includes(id) || mentioned.includes(0)],
