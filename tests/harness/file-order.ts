@@ -27,6 +27,8 @@ const LONGEST = [
   "e2e/released",
   "browser/cluster/front-door",
   "browser/cluster/bad-network",
+  "browser/cluster/front-door-five",
+  "browser/cluster/front-door-witnesses",
 ];
 
 function rank({ moduleId }: TestSpecification): number {
