@@ -50,18 +50,20 @@ const SERVICES = [
 ];
 const POLICY = "/usr/sbin/policy-rc.d";
 
-const folders = [
+const PROGRAM_FOLDERS = [
   ...(process.env.PATH ?? "").split(":"),
   "/usr/sbin",
   "/sbin",
   "/usr/bin",
   "/usr/lib/podman",
-  "/usr/lib/python3/dist-packages",
-  "/usr/share/fonts/truetype",
-  "/usr/share",
   "/etc/init.d",
 ];
-const has = (name) => folders.some((folder) => existsSync(`${folder}/${name}`));
+/** Only for names with a slash: other packages create `/usr/share/zsh` for their completions. */
+const DATA_FOLDERS = ["/usr/lib/python3/dist-packages", "/usr/share/fonts/truetype", "/usr/share"];
+const has = (name) =>
+  (name.includes("/") ? DATA_FOLDERS : PROGRAM_FOLDERS).some((folder) =>
+    existsSync(`${folder}/${name}`),
+  );
 const wanted = PROGRAMS.filter(({ name }) => !has(name)).map((program) => program.package);
 
 if (wanted.length > 0) {
