@@ -29,6 +29,9 @@ export interface Place {
   readonly threadRootSeq: number;
   readonly readSeq: number;
   readonly joinedRevision: number;
+  /** Of the room, as is `markedSeq`. */
+  readonly muted: 0 | 1;
+  readonly markedSeq: number;
   /** No later message is a hit here. This one need not be one. */
   readonly newestSeq: number;
   readonly newestId: number;
@@ -49,18 +52,27 @@ export interface Source {
 }
 
 function placesOf(columns: string, rest: string): Query<Place> {
-  return query(`SELECT m.room_id, ${columns}, m.joined_revision, x.seq, x.id ${rest}`, (values) => {
-    const [roomId, threadRootSeq, readSeq, joinedRevision, newestSeq, newestId] = values;
-    return { roomId, threadRootSeq, readSeq, joinedRevision, newestSeq, newestId } as Place;
-  });
+  return query(
+    `SELECT m.room_id, ${columns}, m.joined_revision, m.muted, m.marked_seq, x.seq, x.id ${rest}`,
+    ([roomId, threadRootSeq, readSeq, joinedRevision, muted, markedSeq, newestSeq, newestId]) =>
+      ({
+        roomId,
+        threadRootSeq,
+        readSeq,
+        joinedRevision,
+        muted,
+        markedSeq,
+        newestSeq,
+        newestId,
+      }) as Place,
+  );
 }
 
 /** CROSS JOIN fixes the order of the loops, so that they begin with the account's own rows. */
 export function roomsWhere(condition: string, newestSeq: string): Query<Place> {
   return placesOf(
     "0, m.read_seq",
-    `FROM members m CROSS JOIN rooms r ON r.id = m.room_id
-     CROSS JOIN messages x ON x.room_id = m.room_id AND x.seq = (${newestSeq})
+    `FROM members m CROSS JOIN messages x ON x.room_id = m.room_id AND x.seq = (${newestSeq})
      WHERE m.account_id = ?1 AND m.role <> 0 AND ${condition} AND x.id > m.joined_revision`,
   );
 }
@@ -81,6 +93,10 @@ function threadsWhere(condition: string): Query<Place> {
 export const newestIn = (table: string, account: string): string =>
   `SELECT max(seq) FROM ${table} WHERE account_id = ${account} AND room_id = m.room_id`;
 
+/** `list` is a JSON array. Most are empty, and then SQLite need not build a table for them. */
+export const notIn = (column: string, list: string): string =>
+  `(${list} = '[]' OR ${column} NOT IN (SELECT value FROM json_each(${list})))`;
+
 /**
  * A place's messages, newest first, by the index of `from`, alias `n`. Those that are no hits
  * (`isShown` is false) count towards the limit only if they are read, so no unread hit is missed.
@@ -91,8 +107,8 @@ function hitsIn(from: string, condition: string, shownIf = "true"): HitQuery {
   const message = from === "messages" ? "n" : "m";
   const join = from === "messages" ? "" : "CROSS JOIN messages m ON m.id = n.message_id";
   const isShown = `${message}.thread_root_seq = ?3 AND ${message}.deleted = 0
-    AND ${message}.author_id <> ?1 AND ${message}.author_id NOT IN (SELECT value FROM json_each(?6))
-    AND n.seq NOT IN (SELECT value FROM json_each(?7)) AND ${shownIf}`;
+    AND ${message}.author_id <> ?1 AND ${notIn(`${message}.author_id`, "?6")}
+    AND ${notIn("n.seq", "?7")} AND ${shownIf}`;
   return query(
     `SELECT ${message}.id, n.seq, ${isShown} FROM ${from} n ${join}
      WHERE ${condition} AND n.room_id = ?2 AND n.seq <= ?4 AND (n.seq <= ?5 OR ${isShown})
@@ -107,7 +123,7 @@ const MENTIONED = [
   { kind: ActivityKind.ACTIVITY_KIND_ROOM_MENTION, account: "0" },
 ];
 /** A direct conversation that is not muted, in which every message is a hit. */
-const IS_HEARD_WHOLE = "r.visibility = 3 AND m.muted = 0";
+const IS_HEARD_WHOLE = "m.muted = 0 AND (SELECT visibility FROM rooms WHERE id = m.room_id) = 3";
 
 /** A muted room's threads are not listed, so the mentions in them are items of their own. */
 export const THREAD_MENTIONS: readonly Source[] = MENTIONED.map(({ kind, account }) => ({
@@ -137,10 +153,10 @@ const IS_NO_MENTION = `NOT EXISTS (
   AND NOT EXISTS (SELECT 1 FROM quotes WHERE account_id = ?1 AND room_id = ?2 AND seq = n.seq)`;
 
 /** For the inbox, where mentions and quotes are items of their own. */
-export const WITHOUT_MENTIONS: readonly Source[] = [
-  { ...CONVERSATIONS, hits: hitsIn("messages", "true", IS_NO_MENTION) },
-  { ...HEARD_THREADS, hits: hitsIn("messages", IN_THREAD, IS_NO_MENTION) },
-];
+export const WITHOUT_MENTIONS: Readonly<Record<"direct" | "threads", Source>> = {
+  direct: { ...CONVERSATIONS, hits: hitsIn("messages", "true", IS_NO_MENTION) },
+  threads: { ...HEARD_THREADS, hits: hitsIn("messages", IN_THREAD, IS_NO_MENTION) },
+};
 
 /** No message is a hit of two of them. */
 export const SOURCES: readonly Source[] = [

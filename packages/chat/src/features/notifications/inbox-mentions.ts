@@ -15,7 +15,7 @@ import {
   UNREAD_NOTICE,
 } from "./activity.ts";
 import { RECENT_MS } from "./activity-keywords.ts";
-import { type Asker, newestIn, type Place, roomsWhere } from "./activity-sources.ts";
+import { type Asker, newestIn, notIn, type Place, roomsWhere } from "./activity-sources.ts";
 import { idsMarkedUnread, isMarkedRead } from "./inbox-marks.ts";
 
 const { ACTIVITY_KIND_MENTION: MENTION, ACTIVITY_KIND_ROOM_MENTION: ROOM_MENTION } = ActivityKind;
@@ -61,7 +61,7 @@ function sourceIn(table: "mentions" | "quotes", account: "?1" | "0") {
        FROM ${table} n CROSS JOIN messages m ON m.id = n.message_id
        WHERE n.account_id = ${account} AND n.room_id = ?2 AND n.message_id < ?3 AND ${condition}
        AND m.deleted = 0 AND m.author_id <> ?1
-       AND m.author_id NOT IN (SELECT value FROM json_each(?4)) ORDER BY n.seq DESC`,
+       AND ${notIn("m.author_id", "?4")} ORDER BY n.seq DESC`,
       ([id, roomId, seq, threadRootSeq, sentAtMs]) =>
         ({ id, roomId, seq, threadRootSeq, sentAtMs }) as Hit,
     );

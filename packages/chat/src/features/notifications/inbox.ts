@@ -10,7 +10,6 @@ import {
 } from "@parley/protocol";
 import type { Feature } from "../../framework/feature.ts";
 import { read } from "../../framework/operation.ts";
-import { query } from "../../sql/database.ts";
 import { ensure } from "../../validation/checks.ts";
 import {
   addressed,
@@ -24,15 +23,17 @@ import {
   UNREAD_NOTICE,
 } from "./activity.ts";
 import { messagesWithKeywords } from "./activity-keywords.ts";
-import { ALL_THREADS, type Asker, askerOf, WITHOUT_MENTIONS } from "./activity-sources.ts";
+import {
+  ALL_THREADS,
+  type Asker,
+  askerOf,
+  type Place,
+  WITHOUT_MENTIONS,
+} from "./activity-sources.ts";
 import { mentionCandidates } from "./inbox-mentions.ts";
 import { notificationSettingsOf } from "./notifications.ts";
 
 const { INBOX_FILTER_MENTIONS: MENTIONS, INBOX_FILTER_THREADS: THREADS } = InboxFilter;
-
-const MARKED_ROOMS = query<[roomId: number]>(
-  "SELECT room_id FROM members WHERE account_id = ? AND role <> 0 AND marked_seq > 0",
-);
 
 const listInbox = read("listInbox", {
   answer(context, account, request) {
@@ -43,7 +44,11 @@ const listInbox = read("listInbox", {
     const { messages: withKeywords, isIncomplete } = messagesWithKeywords(context, asker);
     const mentions = mentionCandidates(context, asker, threads, withKeywords);
     const omitted = Map.groupBy(withKeywords, ({ roomId }) => roomId);
-    const all = [...mentions, ...conversations({ ...asker, omitted }), ...noticeCandidates(asker)];
+    const all = [
+      ...mentions,
+      ...conversations({ ...asker, omitted }, threads),
+      ...noticeCandidates(asker),
+    ];
     const summary = pageToken === "" ? summaryOf(asker, all, isIncomplete) : undefined;
     // They are a private setting, and no part of any room.
     if (summary && context.assistant) summary.keywords = [];
@@ -55,18 +60,21 @@ const listInbox = read("listInbox", {
   },
 });
 
-/** Direct conversations and followed threads. */
-function conversations(asker: Asker): Candidate[] {
-  const { rows, accountId } = asker;
-  const markedIds = new Set(rows.db.all(MARKED_ROOMS, accountId).flat());
-  return WITHOUT_MENTIONS.flatMap((source) =>
-    rows.db.all(source.places, accountId).map((place): Candidate => {
-      const candidate = addressed(asker, source, place);
-      if (place.threadRootSeq > 0 || !markedIds.has(place.roomId)) return candidate;
-      const find = (before: number) => [...candidate.find(before)].map(asMarkedUnread);
-      return { rankMax: UNREAD_MESSAGE + place.newestId, find };
-    }),
-  );
+/** Direct conversations, and those of the followed `threads` whose room is not muted. */
+function conversations(asker: Asker, threads: readonly Place[]): Candidate[] {
+  const direct = asker.rows.db.all(WITHOUT_MENTIONS.direct.places, asker.accountId);
+  const heard = threads.filter(({ muted }) => !muted);
+  return [
+    ...direct.map((place) => directConversation(asker, place)),
+    ...heard.map((place) => addressed(asker, WITHOUT_MENTIONS.threads, place)),
+  ];
+}
+
+function directConversation(asker: Asker, place: Place): Candidate {
+  const candidate = addressed(asker, WITHOUT_MENTIONS.direct, place);
+  if (place.markedSeq === 0) return candidate;
+  const find = (before: number) => [...candidate.find(before)].map(asMarkedUnread);
+  return { rankMax: UNREAD_MESSAGE + place.newestId, find };
 }
 
 function asMarkedUnread(found: Found): Found {
