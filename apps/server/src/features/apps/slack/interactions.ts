@@ -45,9 +45,10 @@ async function commandOf(bot: Bot, interaction: Interaction): Promise<Delivery> 
   return { kind: "slash_commands", payload, take };
 }
 
-async function typedIn(bot: Bot, { command, text }: Interaction): Promise<string> {
+async function typedIn(bot: Bot, interaction: Interaction): Promise<string> {
+  const { command, text } = interaction;
   if (!manifestOf(bot)?.escapedCommands.includes(command)) return escaped(text);
-  return commandTextOf(bot, text, await bot.bots.ask(roomsInText, { text }, bot.caller));
+  return commandTextOf(bot, interaction, await bot.bots.ask(roomsInText, { text }, bot.caller));
 }
 
 async function clickOf(bot: Bot, interaction: Interaction): Promise<Delivery> {

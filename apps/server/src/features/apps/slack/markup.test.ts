@@ -17,7 +17,8 @@ test("a text goes through the user groups once, however many names it has (P11)"
   };
   accessCache.advance(1, [CACHED_USER_GROUPS.change(1, group)]);
   const unknown = `@a${".".repeat(64)} `.repeat(100);
-  const text = commandTextOf({ bots: { accessCache } } as Bot, `${unknown}@Crew`, new Map());
+  const command = { text: `${unknown}@Crew`, accountId: 1, roomId: 1 };
+  const text = commandTextOf({ bots: { accessCache } } as Bot, command, new Map());
   expect(text).toBe(`${unknown}<!subteam^${idOf("S", 1)}|@crew>`);
   expect(readName).toHaveBeenCalledOnce();
 });
@@ -32,6 +33,28 @@ const PEOPLE = [
 ];
 const user = (id: number): string => `<@${idOf("U", id)}>`;
 
+function botAmong(members: readonly number[]): Bot {
+  const accessCache = {
+    account: (id: number) => PEOPLE.find(({ accountId }) => accountId === id),
+    accountByKey: (key: string) => PEOPLE.find(({ username }) => username === key),
+    accountsByDisplayName: (key: string) =>
+      PEOPLE.filter(({ displayName }) => foldDisplayName(displayName) === key),
+    knows: () => true,
+    isMember: (_roomId: number, id: number) => members.includes(id),
+  };
+  return { bots: { accessCache: Object.assign(new AccessCache(), accessCache) } } as unknown as Bot;
+}
+
+test.each([
+  ["@Tom Okafor thanks", `<@${idOf("U", 2)}|tokafor> thanks`],
+  ["@Release Helper", `<@${idOf("U", 4)}|deploy>`],
+  ["@tom Okafor has left", `<@${idOf("U", 1)}|tom> Okafor has left`],
+  ["@Tom Twin thanks", "@Tom Twin thanks"],
+])("a command's text %j names whom a message would", (text, sent) => {
+  const bot = botAmong(PEOPLE.map(({ accountId }) => accountId));
+  expect(commandTextOf(bot, { text, accountId: 3, roomId: 1 }, new Map())).toBe(sent);
+});
+
 test.each([
   ["@deploy page @Tom Okafor", [4, 2], [4, 2], `${user(4)} page ${user(2)}`],
   ["@Tom Okafor ++", [1, 2], [2], `${user(2)} ++`],
@@ -44,16 +67,7 @@ test.each([
   // Before 0.6.0, this mentioned tom.
   ["@Tom Okafor ++", [1], [1], "@Tom Okafor ++"],
 ])("an app gets the id of whom %j means, with the members %j", (body, members, mentions, text) => {
-  const accessCache = {
-    accountByKey: (key: string) => PEOPLE.find(({ username }) => username === key),
-    accountsByDisplayName: (key: string) =>
-      PEOPLE.filter(({ displayName }) => foldDisplayName(displayName) === key),
-    knows: () => true,
-    isMember: (_roomId: number, id: number) => members.some((member) => member === id),
-  };
-  const bot = {
-    bots: { accessCache: Object.assign(new AccessCache(), accessCache) },
-  } as unknown as Bot;
+  const bot = botAmong(members);
   const markup = markupOf(bot, messageOf(Message, { id: 100, body, mentions }), new Map());
   expect(markup.text).toBe(text);
   const ids = (written: string): string[] => written.match(/U0\w{7}/g) ?? [];

@@ -2,7 +2,7 @@
 import { CACHED_USER_GROUPS } from "@parley/chat";
 import { type NamedRooms, ROOM_NAMING } from "@parley/chat/apps";
 import { namesakesFor } from "@parley/chat/messages";
-import type { Message } from "@parley/protocol";
+import type { Interaction, Message } from "@parley/protocol";
 import {
   displayNameAt,
   type FindNamesakes,
@@ -25,10 +25,11 @@ interface Naming {
   readonly rooms: NamedRooms;
   readonly callsRoom: boolean;
   /** A person as an app reads them. Undefined leaves the name as it was typed. */
-  person(accountId: number, username: string): string | undefined;
+  person(accountId: number): string | undefined;
   /** Absent where only usernames count, as in the texts of tools. */
   readonly displayNames?: {
     readonly find: FindNamesakes<number>;
+    /** Whom a stored message has mentioned. */
     readonly mentionIds: readonly number[];
   };
 }
@@ -67,9 +68,15 @@ export function toMrkdwn(bot: Bot, tree: readonly Syntax[], mentions: Mentions):
 }
 
 /** Slack's `should_escape`: names become ids, and the rest stays as it was typed. */
-export function commandTextOf(bot: Bot, text: string, rooms: NamedRooms): string {
-  const person = (id: number, username: string) => `<@${idOf("U", id)}|${username}>`;
-  return writerOf(bot, { rooms, callsRoom: true, person })(text);
+export function commandTextOf(
+  bot: Bot,
+  { text, accountId, roomId }: Pick<Interaction, "text" | "accountId" | "roomId">,
+  rooms: NamedRooms,
+): string {
+  const { accessCache } = bot.bots;
+  const person = (id: number) => `<@${idOf("U", id)}|${accessCache.account(id)?.username ?? ""}>`;
+  const displayNames = { find: namesakesFor(accessCache, accountId, roomId), mentionIds: [] };
+  return writerOf(bot, { rooms, callsRoom: true, person, displayNames })(text);
 }
 
 function groupIdsByName({ bots }: Bot): Map<string, number> {
@@ -88,7 +95,7 @@ function writerOf(
   // Gives the markup for a name, "" to leave it as typed, or undefined if nobody has it.
   const find = (key: string) => {
     const account = bot.bots.accessCache.accountByKey(key);
-    if (account !== undefined) return person(account.accountId, account.username) ?? "";
+    if (account !== undefined) return person(account.accountId) ?? "";
     groupIds ??= groupIdsByName(bot);
     const groupId = groupIds.get(key);
     return groupId === undefined ? undefined : `<!subteam^${idOf("S", groupId)}|@${key}>`;
@@ -109,7 +116,7 @@ function writerOf(
       const holder = found && bot.bots.accessCache.accountByKey(found.key);
       const isSure =
         name.people.length === 1 && (isMentioned(id) || !isMentioned(holder?.accountId));
-      return { written: (isSure && person(id, name.typed)) || "", length: name.typed.length };
+      return { written: (isSure && person(id)) || "", length: name.typed.length };
     }
     if (found === undefined) return { written: "", length: 0 };
     const all = `<!${ROOM_WORDS.includes(found.key) ? found.key : "channel"}>`;
