@@ -150,6 +150,20 @@ test("P17: what an answer left out or cut stays unread", async () => {
   expect(await markAll(use("history", { room }))).toMatchObject({ unread_inbox_items: 3 });
 });
 
+test("P17: an empty `given` does not clear a room", async () => {
+  const { use, say, username, room } = await scene();
+  await say(`@${username} one`);
+  for (const given of [[], [""]])
+    expect(await use("mark_read", { given, targets: [room] })).toMatchObject({
+      marked: false,
+      now_read: [],
+      unread_inbox_items: 1,
+    });
+  expect(await use("mark_read", { given: null, targets: [room] })).toMatchObject({
+    unread_inbox_items: 0,
+  });
+});
+
 test("P17: `targets` narrow down what was given, and a later reaction stays unread", async () => {
   const { use, say, ann, room, roomId, directId } = await scene();
   const { seq } = await say("Mine", {}, ann);

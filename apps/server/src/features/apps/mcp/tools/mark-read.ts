@@ -58,12 +58,12 @@ export const markRead = tool({
       ),
     inbox: z.boolean().optional().describe("The inbox's items, but not its `unread_rooms`."),
   }),
-  async run({ given: texts = [], targets: names = [], inbox: wantsInbox = false }, call) {
+  async run({ given: texts, targets: names = [], inbox: wantsInbox = false }, call) {
     if (wantsInbox && !call.may("listInbox"))
       throw new ToolError("PERMISSION_DENIED", "A bot has no inbox. Give `targets`.");
     const given = new Given();
-    for (const text of texts) if (text !== "") given.addFormatted(text, call.accountId);
-    if (!texts.some(Boolean) && names.length === 0 && !wantsInbox)
+    for (const text of texts ?? []) if (text !== "") given.addFormatted(text, call.accountId);
+    if (!texts?.some(Boolean) && names.length === 0 && !wantsInbox)
       throw new ToolError("INVALID_ARGUMENT", "Pass an answer's `given`, or name `targets`.");
     // All are found first, so that a wrong name changes nothing.
     const targets: Target[] = [];
@@ -75,7 +75,8 @@ export const markRead = tool({
     const unread = await listUnreadItems(call);
     const takesAnyNotice = wantsInbox || names.length === 0;
     const choice = choose(given, targets, wantsInbox ? unread : [], takesAnyNotice);
-    const marks = await (texts.some(Boolean)
+    // An empty list comes from a client whose answers had no whole message, and must clear nothing.
+    const marks = await (texts !== undefined
       ? planMarks(call, choice, unread)
       : planWholeMarks(call, targets, unread));
     await applyMarks(call, marks);
