@@ -56,12 +56,12 @@ export function choiceIn(menu: CardButton, chosen: readonly string[]): CardChoic
   return own.at(-1) ?? menu.choices.find(({ label }) => label === menu.label);
 }
 
-/** Only links, code blocks and quotations keep their Markdown. */
+/** Only links, code blocks, quotations and what is struck out keep their Markdown. */
 export function textOfCard(card: Card): string {
   return textOfParts(partsOf(card));
 }
 
-export function textOfParts(parts: readonly CardPart[]): string {
+function textOfParts(parts: readonly CardPart[]): string {
   return parts
     .map(textOfPart)
     .filter((text) => text.trim() !== "")
@@ -102,7 +102,24 @@ function textOfTableRow(texts: readonly string[]): string {
 }
 
 function textOfSpans(spans: readonly CardSpan[]): string {
-  return spans.map(({ text, url }) => linked(text, url)).join("");
+  return joinSpans(spans, ({ text, url }) => linked(text, url));
+}
+
+/** Puts `~~` around what is struck out, which would otherwise read as valid. */
+export function joinSpans(
+  spans: readonly CardSpan[],
+  write: (span: CardSpan, at: number) => string,
+): string {
+  let text = "";
+  let run = "";
+  for (const [at, span] of spans.entries()) {
+    run += write(span, at);
+    if (span.struck && spans[at + 1]?.struck) continue;
+    // Marks count only next to a word.
+    text += span.struck ? run.replace(/\S(?:.*\S)?/s, "~~$&~~") : run;
+    run = "";
+  }
+  return text;
 }
 
 function linked(label: string, url: string): string {

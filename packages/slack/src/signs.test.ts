@@ -1,6 +1,6 @@
 // Signs that only look like marks, in Slack's markup and in Mattermost's.
 import type { CardSection } from "@parley/protocol";
-import { textOfCard } from "@parley/protocol/cards";
+import { partsOf, spansOf, textOfCard } from "@parley/protocol/cards";
 import { describe, expect, test } from "vitest";
 import { cleanAttachments, sectionsOfAttachment } from "./attachments.ts";
 import { Draft, NO_NAMES } from "./draft.ts";
@@ -17,7 +17,10 @@ describe.for(Object.entries(READERS))("%s", ([name, read]) => {
   function shownOf(given: Fields): string {
     const draft = new Draft(NO_NAMES);
     const sections = cleanAttachments(given).flatMap((attachment) => read(draft, attachment));
-    return textOfCard({ sender: "", sections });
+    const card = { sender: "", sections };
+    // The body's own marks for a struck span would pass for signs that were left as typed.
+    for (const span of partsOf(card).flatMap(spansOf)) span.struck = false;
+    return textOfCard(card);
   }
 
   test.each([

@@ -1,7 +1,7 @@
 // How a bot's card looks on a terminal.
 import { pc } from "@parley/platform/colours";
 import { type Card, type CardPart, CardPartKind, type CardSpan } from "@parley/protocol";
-import { actionsOf } from "@parley/protocol/cards";
+import { actionsOf, joinSpans } from "@parley/protocol/cards";
 import { printable, shortTime } from "./format.ts";
 import { eachLine } from "./markdown.ts";
 
@@ -70,7 +70,7 @@ function partText({ kind, spans, rows, buttons }: CardPart, actions: readonly st
 }
 
 function spansText(spans: readonly CardSpan[]): string {
-  const texts = spans.map(({ text, bold, italic, struck, code, url, atMs }, at) => {
+  const write = ({ text, bold, italic, struck, code, url, atMs }: CardSpan, at: number): string => {
     const styles = [
       bold && pc.bold,
       italic && pc.italic,
@@ -84,8 +84,9 @@ function spansText(spans: readonly CardSpan[]): string {
     );
     const endsLink = url !== "" && url !== spans[at + 1]?.url && !url.startsWith("/");
     return endsLink && url !== text ? `${styled} ${addressText(url)}` : styled;
-  });
-  return texts.join("");
+  };
+  // Without colours, only marks can show what is struck out.
+  return pc.isColorSupported ? spans.map(write).join("") : joinSpans(spans, write);
 }
 
 function addressText(url: string): string {

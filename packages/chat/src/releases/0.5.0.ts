@@ -1,5 +1,5 @@
 // Where commands did otherwise in 0.5.0. Each of these holds until the state version rises.
-import type { Card, CardPart } from "@parley/protocol";
+import type { Card, CardPart, CardSpan } from "@parley/protocol";
 import { STATE_VERSION_0_6_0 } from "../state-version.ts";
 
 interface Versioned {
@@ -46,15 +46,23 @@ export const dropsHeardCallers = isBeforeUpgrade;
 /** When a reaction was taken back, its notice could pass to a blocked person's, and be unread. */
 export const noticesBlockedReactions = isBeforeUpgrade;
 
-/** A card's body left out a table's empty cells. A retry is recognised by the body (P2). */
-export const dropsEmptyCells = isBeforeUpgrade;
+/**
+ * A card's body left out a table's empty cells, and did not mark what is struck out. A retry is
+ * recognised by the body (P2).
+ */
+export const flattensCards = isBeforeUpgrade;
 
-export function withoutEmptyCells(card: Card): Card {
+export function flattened(card: Card): Card {
+  const unstruck = (spans: readonly CardSpan[]): CardSpan[] =>
+    spans.map((span) => ({ ...span, struck: false }));
   const compacted = (part: CardPart): CardPart => ({
     ...part,
+    spans: unstruck(part.spans),
     rows: part.rows.map((row) => ({
       ...row,
-      cells: row.cells.filter(({ spans }) => spans.some(({ text }) => text !== "")),
+      cells: row.cells
+        .filter(({ spans }) => spans.some(({ text }) => text !== ""))
+        .map((cell) => ({ ...cell, spans: unstruck(cell.spans) })),
     })),
   });
   const sections = card.sections.map((one) => ({ ...one, parts: one.parts.map(compacted) }));

@@ -208,13 +208,15 @@ test("a card's words are its body, its links are checked, and an edit or a delet
 
 test.each([
   [STATE_VERSION_0_5_0, "web · 3"],
-  [STATE_VERSION_0_6_0, "web ·  · 3"],
+  [STATE_VERSION_0_6_0, "web ·  · ~~3~~"],
 ])("P2: at state version %d, every node gives a table's row the body %j", async (version, body) => {
   const world = await World.start();
   const caller = { identity: undefined, remote: "", deadlineMs: world.clock.monotonicMs() + 5_000 };
   await world.clock.finish(world.service.node.submit(raiseStateVersionCommand(version), caller));
   const { bot, roomId } = await withBot([], world);
-  const cells = ["web", "", "3"].map((text) => ({ spans: [messageOf(CardSpan, { text })] }));
+  const cells = ["web", "", "3"].map((text) => ({
+    spans: [messageOf(CardSpan, { text, struck: text === "3" })],
+  }));
   const rows = [{ cells, wide: false }];
   const parts = [messageOf(CardPart, { kind: CardPartKind.CARD_PART_KIND_TABLE, rows })];
   const card: Card = { sender: "", sections: [{ framed: false, colour: "", parts }] };

@@ -29,7 +29,7 @@ import type { Actor } from "../../access/actor.ts";
 import type { AskedNode } from "../../framework/asked-node.ts";
 import type { Feature } from "../../framework/feature.ts";
 import { served, write } from "../../framework/operation.ts";
-import { dropsEmptyCells, withoutEmptyCells } from "../../releases/0.5.0.ts";
+import { flattened, flattensCards } from "../../releases/0.5.0.ts";
 import { contentHash } from "../../sql/hash.ts";
 import { noRoom } from "../../state/access.ts";
 import {
@@ -208,7 +208,7 @@ function contentOf(
   if (card === undefined) return { body, exact: exact || undefined, card: NO_BYTES };
   const encoded = Card.encode(card).finish();
   checkCardBytes(encoded);
-  const worded = dropsEmptyCells(accessCache) ? withoutEmptyCells(card) : card;
+  const worded = flattensCards(accessCache) ? flattened(card) : card;
   const words = cutToBytes(textOfCard(worded), LIMITS.bodyBytesMax);
   ensure(words !== "", en`The card has no words.`, "message");
   return { body: words, exact: undefined, card: encoded };

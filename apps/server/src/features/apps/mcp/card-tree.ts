@@ -1,24 +1,54 @@
-// A card as a message's tree, from which an assistant gets CommonMark.
-import { type Card, type CardPart, CardPartKind, type CardRow } from "@parley/protocol";
-import { partsOf, textOfParts } from "@parley/protocol/cards";
-import { parse, type Syntax } from "@parley/protocol/text";
+// A card as a message's tree, from which an assistant gets CommonMark. A card's texts have no
+// markup, so they are never parsed.
+import {
+  type Card,
+  type CardPart,
+  CardPartKind,
+  type CardRow,
+  type CardSpan,
+} from "@parley/protocol";
+import { partsOf } from "@parley/protocol/cards";
+import { childrenOf, kindOf, type Syntax } from "@parley/protocol/text";
 
-/** A table stays a table. The other parts read as they do in the message's body. */
+/** Neighbouring parts with text are the lines of one paragraph, as in the message's body. */
 export function treeOfCard(card: Card): Syntax[] {
   const tree: Syntax[] = [];
-  const others: CardPart[] = [];
-  const addOthers = (): void => {
-    tree.push(...parse({ body: textOfParts(others.splice(0)) }));
-  };
-  for (const part of partsOf(card)) {
-    if (part.kind !== CardPartKind.CARD_PART_KIND_TABLE) others.push(part);
-    else {
-      addOthers();
-      tree.push(tableOf(part.rows));
-    }
+  for (const block of partsOf(card).map(blockOf)) {
+    const last = tree.at(-1);
+    if (childrenOf(block).length === 0) continue;
+    if (kindOf(last) === "p" && kindOf(block) === "p")
+      childrenOf(last).push("\n", ...childrenOf(block));
+    else tree.push(block);
   }
-  addOthers();
   return tree;
+}
+
+function blockOf({ kind, spans, rows, buttons }: CardPart): Syntax {
+  switch (kind) {
+    case CardPartKind.CARD_PART_KIND_CODE:
+      return { kind: "pre", language: "", children: [spans.map(({ text }) => text).join("")] };
+    case CardPartKind.CARD_PART_KIND_QUOTE:
+      return { kind: "blockquote", children: spans.map(nodeOf) };
+    case CardPartKind.CARD_PART_KIND_TABLE:
+      return tableOf(rows);
+    case CardPartKind.CARD_PART_KIND_FIELDS:
+      return { kind: "p", children: separated(rows.map(fieldOf), "\n") };
+    case CardPartKind.CARD_PART_KIND_BUTTONS: {
+      const labels = buttons.map(({ label, url }) => [linked(label, url)]);
+      return { kind: "p", children: separated(labels, " · ") };
+    }
+    default:
+      return { kind: "p", children: spans.map(nodeOf) };
+  }
+}
+
+function fieldOf({ cells }: CardRow): Syntax[] {
+  const texts = cells.map(({ spans }) => spans.filter(({ text }) => text !== "").map(nodeOf));
+  return separated(texts, ": ");
+}
+
+function separated(groups: readonly Syntax[][], separator: string): Syntax[] {
+  return groups.flatMap((nodes) => (nodes.length > 0 ? [separator, ...nodes] : [])).slice(1);
 }
 
 /** A card shows a table's first row as its head. */
@@ -35,11 +65,17 @@ function tableOf(rows: readonly CardRow[]): Syntax {
 }
 
 function rowOf({ cells }: CardRow, kind: "th" | "td"): Syntax {
-  const children = cells.map(({ spans }): Syntax => {
-    const nodes = spans.map(
-      ({ text, url }): Syntax => (url === "" ? text : { kind: "a", url, children: [text] }),
-    );
-    return { kind, children: nodes };
-  });
+  const children = cells.map(({ spans }): Syntax => ({ kind, children: spans.map(nodeOf) }));
   return { kind: "tr", children };
+}
+
+/** Keeps the formats that change what the words mean, so not bold or italics. */
+function nodeOf({ text, url, code, struck }: CardSpan): Syntax {
+  const node = linked(code ? { kind: "code", children: [text] } : text, url);
+  return struck ? { kind: "del", children: [node] } : node;
+}
+
+/** A link within the chat comes as its label, such as a room's name. */
+function linked(label: Syntax, url: string): Syntax {
+  return url === "" || url.startsWith("/") ? label : { kind: "a", url, children: [label] };
 }

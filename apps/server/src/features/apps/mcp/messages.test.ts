@@ -52,3 +52,34 @@ test.each([
   expect(text.replace(/ +/g, " ")).toBe(`Tests\n\n${TABLE}`.replace(/ +/g, " "));
   expect(body).toBe("Tests\nservice · passed · failed\napi · 12\nweb ·  · 3\n · 7 · 3");
 });
+
+const FENCED = "````\na\n```\nb\n````";
+
+test.each([
+  [{ text: "On ~Monday~ Tuesday" }, "On ~~Monday~~ Tuesday"],
+  [{ text: "Run `rm *a*`" }, "Run `rm *a*`"],
+  [{ text: "a *b* c", mrkdwn: false }, "a \\*b\\* c"],
+  [{ markdown_text: FENCED }, FENCED],
+  [{ markdown_text: "| EUR |\n| --- |\n| ~~40~~ 35 |" }, "| EUR |\n| --- |\n| ~~40~~ 35 |"],
+  [{ text: "Said:\n> ~yes~ no" }, "Said:\n\n> ~~yes~~ no"],
+  [
+    {
+      text: "Sale",
+      attachments: [{ fields: [{ title: "Price", value: "~40~ 35" }, { value: "EUR" }] }],
+    },
+    "Sale  \nPrice: ~~40~~ 35  \nEUR",
+  ],
+])("a card's text keeps its meaning: %j", (args, text) => {
+  const source = { ...args, username: "Tool" };
+  const { body, card } = contentOf(sourceOf(source), source, NO_NAMES);
+  expect(card).toBeDefined();
+  expect(formatText(messageOf(Message, { body, card }))).toBe(text);
+});
+
+test.each([
+  ["On ~Monday~ Tuesday", "On ~~Monday~~ Tuesday"],
+  ["~not *at* all~ now", "~~not at all~~ now"],
+  ["~<https://a.test/|old>~ new", "~~[old](https://a.test/)~~ new"],
+])("a card's body marks what is struck out: %j", (text, body) => {
+  expect(contentOf(sourceOf({ text }), { text }, NO_NAMES).body).toBe(body);
+});
