@@ -39,6 +39,11 @@ export function wordOf(heading: string): string {
   return withoutAccents(heading).replace(/[([].*|\P{L}/gu, "");
 }
 
+/** The letters that `wordOf` leaves out: "work" of "Email (Work)". */
+export function bracketOf(heading: string): string {
+  return withoutAccents(heading).replace(/^[^([]*|\P{L}/gu, "");
+}
+
 export const HEADINGS = headingsOf({
   username: `user username usernames login loginname account accountname samaccount samaccountname
     handle benutzer benutzername anmeldename identifiant utilisateur nomdutilisateur usuario

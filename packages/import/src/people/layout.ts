@@ -1,12 +1,13 @@
 // In a CSV file of people to import: which column is which, and which rows are people.
 import {
+  bracketOf,
   type Field,
   HEADINGS,
   type Headings,
   withoutAccents,
   wordOf,
 } from "@parley/protocol/headings";
-import { withoutOtherPeople } from "./other-people.ts";
+import { type Heading, withoutOtherPeople } from "./other-people.ts";
 import { hasText, MAILBOX, type Row, type Sheet } from "./sheet.ts";
 
 export type Columns = readonly (Field | undefined)[];
@@ -51,13 +52,24 @@ export function headerOf(rows: readonly Row[], headings: Headings = HEADINGS): R
   return rows[counts.indexOf(Math.max(1, ...counts))];
 }
 
+/** All are undefined if the headings don't tell whose columns they are. */
 export function columnsUnder(header: Row, rows: readonly Row[]): Columns {
   const sample = rows.filter(({ line }) => line > header.line).slice(0, SAMPLE_ROWS_MAX);
-  return withoutOtherPeople(fieldsUnder(header, sample), header, sample);
+  const headings = header.cells.map(headingOf);
+  const words = headings.map(({ word }) => word);
+  return withoutOtherPeople(fieldsUnder(words, sample), headings, sample);
 }
 
-function fieldsUnder(header: Row, sample: readonly Row[]): Columns {
-  const words = header.cells.map(wordOf);
+/** "Email (Work)" is the known heading "Work email". But "Name (User)" may well hold names. */
+function headingOf(cell: string): Heading {
+  const word = wordOf(cell);
+  const bracket = bracketOf(cell);
+  const whole = HEADINGS.get(bracket + word);
+  const isKnown = HEADINGS.has(word) && whole !== undefined && whole !== "username";
+  return isKnown ? { word: bracket + word, bracket: "" } : { word, bracket };
+}
+
+function fieldsUnder(words: readonly string[], sample: readonly Row[]): Columns {
   const fields = words.map((word) => HEADINGS.get(word));
   const hasHalves = fields.includes("first") && fields.includes("last");
   // Beside both a first and a last name, "name" can't be one of those halves.

@@ -1,58 +1,84 @@
 // Finds the columns that are about somebody else than the row's person, such as their manager.
 // An address from one would send the person's password link to that other one.
-import { type Field, withoutAccents, wordOf } from "@parley/protocol/headings";
+import { type Field, withoutAccents } from "@parley/protocol/headings";
 import { hasValue, MAILBOX, type Row } from "./sheet.ts";
 
 type Fields = readonly (Field | undefined)[];
 
-interface Column {
+export interface Heading {
+  readonly word: string;
+  /** What an unknown bracket says. It may name another person, in any words and any language. */
+  readonly bracket: string;
+}
+
+interface Column extends Heading {
   readonly field: Field | undefined;
-  readonly heading: string;
   /** One for each row of the sample, in small letters. Empty if the row has no value. */
   readonly values: readonly string[];
 }
 
-const OTHER_PERSON =
-  /manager|supervisor|boss|reports? ?to|approver|assistant|mentor|sponsor|emergency|vorgesetzt|responsa[bv]|leidinggevende|руководител|上司|上级/;
 /** Bounds the work of comparing words. */
 const VALUE_LENGTH_MAX = 100;
 const ADDRESSES: Fields = ["email", "otherEmail"];
 const NAMES: Fields = ["wholeName", "name", "otherName"];
 
 /** `sample` has some of the rows below the header. */
-export function withoutOtherPeople(fields: Fields, header: Row, sample: readonly Row[]): Fields {
-  const columns = fields.map((field, at): Column => {
+export function withoutOtherPeople(
+  fields: Fields,
+  headings: readonly Heading[],
+  sample: readonly Row[],
+): Fields {
+  const columns = headings.map((heading, at): Column => {
     const cells = sample.map(({ cells }) => cells[at] ?? "");
     const values = cells.map((cell) =>
       hasValue(cell) ? withoutAccents(cell.slice(0, VALUE_LENGTH_MAX)) : "",
     );
-    return { field, heading: withoutAccents(header.cells[at] ?? ""), values };
+    return { ...heading, field: fields[at], values };
   });
-  const suspects = columns.filter((column, at) => isSuspect(column, columns.slice(0, at)));
-  const trusted = columns.filter((column) => column.field && !suspects.includes(column));
-  // If all columns are suspect, this is a list of the managers themselves.
-  const others = trusted.length > 0 ? suspects.filter((one) => !resembles(one, trusted)) : [];
-  const kept = columns.map((column) => (others.includes(column) ? undefined : column.field));
-  return withoutRepeats(kept, header.cells.map(wordOf));
+  const known = columns.filter(({ field }) => field !== undefined);
+  const own = ownColumnsOf(known);
+  // A bracketed column that fits its rows makes a later plain one a second column too.
+  const opening = own.slice(0, 1);
+  const fitting = known.filter((one) => own.includes(one) || resembles(one, opening));
+  const trusted = own.filter((column) => !isSuspect(column, fitting, columns));
+  const accepted = own.filter((one) => trusted.includes(one) || resembles(one, trusted));
+  // An unknown bracket never competes with a plain heading, not even to fill its gaps.
+  const isGiven = (column: Column): boolean =>
+    accepted.some(({ field }) => field === column.field) ||
+    findFirstLike(column, accepted) !== undefined;
+  const used = known.filter(
+    (one) => accepted.includes(one) || (!isGiven(one) && resembles(one, trusted)),
+  );
+  return withoutRepeats(
+    columns.map((column) => (used.includes(column) ? column.field : undefined)),
+    headings.map(({ word }) => word),
+  );
 }
 
 /**
- * Whether its heading names another person, as "Email (Manager)" does. A second column for an
- * address or a name is also suspect if it follows such a heading, or has values that people share.
+ * The columns whose headings are about the row's person: those without an unknown bracket. If each
+ * has one, they must have the same, as Google's "[Required]", or values that resemble each other.
  */
-function isSuspect(column: Column, before: readonly Column[]): boolean {
-  if (column.field === undefined) return false;
-  if (OTHER_PERSON.test(column.heading)) return true;
-  const first = findFirstLike(column, before);
-  if (first === undefined) return false;
-  const between = before.slice(before.indexOf(first) + 1);
-  const followsOther = between.some(({ field, heading }) => !field && OTHER_PERSON.test(heading));
-  return followsOther || isShared(column, first);
+function ownColumnsOf(known: readonly Column[]): readonly Column[] {
+  const plain = known.filter(({ bracket }) => bracket === "");
+  if (plain.length > 0) return plain;
+  const first = known.filter(({ bracket }) => bracket === known[0]?.bracket);
+  return known.every((one) => first.includes(one) || resembles(one, first)) ? known : [];
 }
 
-/** The earlier column that gives the same value, under whichever heading. */
-function findFirstLike({ field }: Column, before: readonly Column[]): Column | undefined {
-  const known = before.filter((one) => one.field && !OTHER_PERSON.test(one.heading));
+/**
+ * A second column for an address or a name is suspect if people share its values, or if it follows
+ * an unknown column, which may begin the part about somebody else: "UPN,Manager,Email".
+ */
+function isSuspect(column: Column, own: readonly Column[], all: readonly Column[]): boolean {
+  const first = findFirstLike(column, own.slice(0, own.indexOf(column)));
+  if (first === undefined) return false;
+  const between = all.slice(all.indexOf(first), all.indexOf(column));
+  return between.some((one) => !own.includes(one)) || isShared(column, first);
+}
+
+/** The first of `known` that gives the same address or name, under whichever heading. */
+function findFirstLike({ field }: Column, known: readonly Column[]): Column | undefined {
   if (ADDRESSES.includes(field))
     return known.find((one) => ADDRESSES.includes(one.field) || one.values.some(isAddress));
   if (!NAMES.includes(field)) return undefined;
@@ -69,19 +95,23 @@ function isShared({ values }: Column, first: Column): boolean {
   );
 }
 
-/** Whether most values have a word of their row's name, username or address. */
+/** Whether most values share a word with their row's name, username or address. */
 function resembles({ values }: Column, trusted: readonly Column[]): boolean {
-  const withoutDomain = (value = ""): string => value.replace(/@\S*/g, "");
   return holdsForMost(values, (value, row) => {
-    const own = trusted.map((column) => withoutDomain(column.values[row])).join(" ");
-    const words: string[] = own.match(/[\p{L}\p{N}]{2,}/gu) ?? [];
-    const parts: string[] = withoutDomain(value).match(/[\p{L}\p{N}]+/gu) ?? [];
-    // "poz" and "piaoz" are Pia Oz, but "alice" is not Al Li.
-    const mayPrecede = (start: string): boolean => start.length <= 1 || words.includes(start);
-    return parts.some((part) =>
-      words.some((word) => part.endsWith(word) && mayPrecede(part.slice(0, -word.length))),
-    );
+    const own = trusted.map((column) => column.values[row]).join(" ");
+    return hasWordOf(value, own) || hasWordOf(own, value);
   });
+}
+
+/** "poz" and "piaoz" have a word of Pia Oz, but "alice" has none of Al Li. Domains don't count. */
+function hasWordOf(text: string, other: string): boolean {
+  const wordsIn = (one: string): string[] =>
+    one.replace(/@\S*/g, "").match(/[\p{L}\p{N}]{2,}/gu) ?? [];
+  const words = wordsIn(other);
+  const mayPrecede = (start: string): boolean => start.length <= 1 || words.includes(start);
+  return wordsIn(text).some((part) =>
+    words.some((word) => part.endsWith(word) && mayPrecede(part.slice(0, -word.length))),
+  );
 }
 
 function holdsForMost(

@@ -15,10 +15,19 @@ export interface MarkColumn {
   readonly meanings: Meanings;
 }
 
-/** Finds any of these patterns as a whole word. `*` stands for any further letters. */
+/** `*` stands for any further letters. */
+function patternOf(words: string): string {
+  return words.split(/,\s+/).join("|").replaceAll("*", "\\p{L}*");
+}
+
+/** Finds any of these as a whole word. That is enough to skip a row, since skipping is reported. */
 function anyOf(words: string): RegExp {
-  const patterns = words.split(/,\s+/).join("|").replaceAll("*", "\\p{L}*");
-  return new RegExp(`(?<!\\p{L})(${patterns})(?!\\p{L})`, "u");
+  return new RegExp(`(?<!\\p{L})(${patternOf(words)})(?!\\p{L})`, "u");
+}
+
+/** Matches only a whole cell, since any further word may negate it: "No longer active". */
+function oneOf(words: string): RegExp {
+  return new RegExp(`^(${patternOf(words)})$`, "u");
 }
 
 // All words are in lower case, without accents.
@@ -39,8 +48,8 @@ const STATUSES: Meanings = [
   // The last five are the statuses in the import's own output.
   [
     "ordinary",
-    anyOf(`a[ck]ti[fv]*, enabled, true, member, admin*, owner, user*, employee, read, created, renewed,
-      existing, pending`),
+    oneOf(`a[ck]ti[fv]*, enabled, true, member, admin*, (primary )?owner, user*, employee, read,
+      created, renewed, existing, pending`),
   ],
 ];
 

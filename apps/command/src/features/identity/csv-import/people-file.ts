@@ -127,7 +127,8 @@ function layoutOf(rows: readonly Row[]): Layout {
   // A wrong encoding may be why headings or columns were not recognised, so that is reported first.
   const suspects = columns ? rows.filter((row) => row === header) : rows;
   for (const row of suspects) checkEncoding(row, row.cells, isWesternText);
-  if (!columns) throw new UsageError(`Can't tell which column is which. ${ADD_HEADER}`);
+  if (!columns || (header && !columns.some(Boolean)))
+    throw new UsageError(`Can't tell which column is which. ${ADD_HEADER}`);
   return { header, columns, markColumns: markColumnsOf(header) };
 }
 
