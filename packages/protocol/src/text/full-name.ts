@@ -1,4 +1,4 @@
-import { beginsWithName } from "./mentions.ts";
+import { beginsWithName, plainSpelling } from "./mentions.ts";
 import { foldName, type Names } from "./names.ts";
 
 /**
@@ -11,11 +11,11 @@ export function findOtherByFullName<Person extends Names>(
   recipient: string,
   text: string,
 ): Person | undefined {
-  const typed = `${recipient} ${text}`;
+  const typed = plainSpelling(`${recipient} ${text}`);
   return people.find(
     ({ username, displayName }) =>
       displayName.length > recipient.length &&
-      beginsWithName(typed, displayName) &&
+      beginsWithName(typed, plainSpelling(displayName)) &&
       foldName(username) !== foldName(recipient),
   );
 }

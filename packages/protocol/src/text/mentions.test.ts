@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { proseOf } from "./index.ts";
-import { beginsWithName, namedIn } from "./mentions.ts";
+import { beginsWithName, foldDisplayName, foldedBeginningsOf, namedIn } from "./mentions.ts";
 
 const ACCOUNTS = ["ann", "ann.lee", "bob", "all", "room", "王", "王明", "strasse"];
 
@@ -87,4 +87,28 @@ test.each([false, true])("P11: the work does not grow with the square (exact: %s
       6 * microseconds("".padEnd(4_096, unit), 32) + 8_000;
     expect(isLinear() || isLinear(), JSON.stringify(unit)).toBe(true);
   }
+});
+
+test.each([
+  ["Tom  Okafor", "Tom Okafor"],
+  ["Tom Okafor", "Tom  Okafor"],
+  ["Tom Garci\u0301a", "Tom Garc\u00eda"],
+  ["Tom Garc\u00eda", "Tom Garci\u0301a"],
+  ["Tom Jose\u0301", "Tom Jos\u00e9"],
+  ["Tom 민준".normalize("NFD"), "Tom 민준"],
+])("@%s is the same name as %s", (typed, displayName) => {
+  const named = (body: string) =>
+    namedIn(
+      { body },
+      (key) => (key === "tom" ? key : undefined),
+      (text) =>
+        foldedBeginningsOf(text).includes(foldDisplayName(displayName))
+          ? [{ person: "other", displayName, isMember: true }]
+          : [],
+    );
+  expect(named(`@${typed}  thanks`)).toMatchObject({
+    people: ["other"],
+    displayNames: [{ typed }],
+  });
+  expect(named(`@${typed.toLowerCase()} has left`).people).toEqual(["tom"]);
 });

@@ -92,14 +92,25 @@ export function mentionedByName(
   return ids;
 }
 
-/** Keyboards differ in their spaces and apostrophes. This keeps the length. */
-function withPlainSigns(text: string): string {
-  return text.replace(/[^\S\n]/g, " ").replace(/[’‘ʼ]/g, "'");
+/** Keyboards differ in their spaces, apostrophes and accents, and readers can't see it. */
+export function plainSpelling(text: string): string {
+  return text
+    .normalize("NFC")
+    .replace(/[^\S\n]+/g, " ")
+    .replace(/[’‘ʼ]/g, "'");
+}
+
+/** The beginning of `typed` whose `plainSpelling` is `plain`. Their lengths may differ. */
+function asTyped(typed: string, plain: string): string {
+  if (typed.startsWith(plain)) return plain;
+  let length = 1;
+  while (length < typed.length && plainSpelling(typed.slice(0, length)) !== plain) length += 1;
+  return typed.slice(0, length);
 }
 
 /** The form in which display names are compared. */
 export function foldDisplayName(name: string): string {
-  return foldName(withPlainSigns(name));
+  return foldName(plainSpelling(name));
 }
 
 /** Whether `text` begins with the whole of `name`, in any case. A display name may have spaces. */
@@ -150,7 +161,7 @@ export function displayNameAt<Person>(
   find: FindNamesakes<Person>,
 ): DisplayName<Person> | undefined {
   const [typed = ""] = text.slice(0, DISPLAY_NAME_CHARACTERS_MAX + LOOKAHEAD).split("\n", 1);
-  const line = withPlainSigns(typed);
+  const line = plainSpelling(typed);
   const isTaken = firstWord !== undefined;
   if (isTaken && (firstWord.person === undefined || !FULL_NAME.test(line))) return undefined;
   const isFullName = (name: string) =>
@@ -158,7 +169,7 @@ export function displayNameAt<Person>(
   const fitting = find(line)
     .map((one) => ({
       ...one,
-      displayName: withPlainSigns(one.displayName),
+      displayName: plainSpelling(one.displayName),
       isMember: one.isMember && !one.isDeactivated,
     }))
     .filter(
@@ -176,7 +187,7 @@ export function displayNameAt<Person>(
   const namesakes = allowed.filter((one) => one.displayName.length === longest);
   const active = namesakes.filter((one) => !one.isDeactivated);
   const people = (active.length > 0 ? active : namesakes).map(({ person }) => person);
-  return { typed: typed.slice(0, longest), people };
+  return { typed: asTyped(typed, line.slice(0, longest)), people };
 }
 
 /** The folded prefixes of `text` that could be a display name: "ann", "ann lee" and so on. */
