@@ -5,7 +5,15 @@ import { partsOfButtons } from "./buttons.ts";
 import { type Draft, partOf, partWith, rowOf, span, timeSpan, urlOf } from "./draft.ts";
 import { unescaped } from "./escapes.ts";
 import { lineOfParts, partsOfMrkdwn, spansOfMrkdwn } from "./mrkdwn.ts";
-import { type Fields, isAbsent, isTrue, listOf, shownValueOf, textOf } from "./values.ts";
+import {
+  attachmentFieldsOf,
+  type Fields,
+  isAbsent,
+  isTrue,
+  listOf,
+  shownValueOf,
+  textOf,
+} from "./values.ts";
 
 const {
   CARD_PART_KIND_HEADING: HEADING,
@@ -18,6 +26,9 @@ const COLOURS = new Map([
   ["warning", "#daa038"],
   ["danger", "#d50200"],
 ]);
+
+/** In the year 5138. A sender who gives a greater `ts` means milliseconds. */
+const SECONDS_MAX = 1e11;
 
 const BLOCK_SIGNS = /^(?:[-*_\s]+$|# +(?=\d)|(?:[-+*] +|(?:>|&gt;) *)+)/;
 
@@ -33,7 +44,7 @@ const TEXTS = [
  */
 export function cleanAttachments(given: unknown): Fields[] {
   return listOf(given).map((attachment, at) => {
-    const fields = listOf(attachment.fields).map((field) => ({
+    const fields = attachmentFieldsOf(attachment.fields).map((field) => ({
       ...textsOf({ title: field.title, value: shownValueOf(field) }, ["title", "value"]),
       short: isTrue(field.short),
     }));
@@ -80,7 +91,9 @@ export function sectionsOfAttachment(
     ...pictureOf(draft, { image_url: attachment.image_url ?? attachment.thumb_url }),
     ...partsOfButtons(draft, attachment.actions, { callback_id: text("callback_id") }),
   ];
-  const footer = [spansOfMrkdwn(draft, text("footer"), "title"), [timeSpan(attachment.ts)]];
+  const ts = Number(attachment.ts);
+  const time = timeSpan(ts > SECONDS_MAX ? ts / 1_000 : ts);
+  const footer = [spansOfMrkdwn(draft, text("footer"), "title"), [time]];
   if (parts.length === 0) parts.push(...read(text("fallback")));
   parts.push(...partOf(NOTE, separated(footer)));
   return [

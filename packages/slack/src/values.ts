@@ -3,9 +3,9 @@
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** C0 and C1, but for tab and line feed. An escape sequence that colours a log goes as a whole. */
+/** C0 and C1, but for tab and line feed. A terminal's escape sequence goes as a whole. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: it is there to find them
-const CONTROL = /\x1b\[[\d;]{0,32}m|[\0-\x08\x0b-\x1f\x7f-\x9f]/g;
+const CONTROL = /\x1b\[[\d;?]{0,32}[A-Za-z]|[\0-\x08\x0b-\x1f\x7f-\x9f]/g;
 
 /** The page's oldest browsers lack `toWellFormed`. */
 const LONE_SURROGATE = /\p{Cs}/gu;
@@ -45,6 +45,12 @@ export function fieldsOf(value: unknown): Fields {
 /** The objects of a list. One that stands alone counts as a list. */
 export function listOf(value: unknown): Fields[] {
   return (Array.isArray(value) ? value : [value]).filter(isFields);
+}
+
+/** An attachment's fields. Some senders give one object, whose keys are the titles. */
+export function attachmentFieldsOf(given: unknown): Fields[] {
+  if (!isFields(given) || "title" in given || "value" in given) return listOf(given);
+  return Object.entries(given).map(([title, value]) => ({ title, value }));
 }
 
 /** The value of an attachment's field. A list or an object is shown as JSON. */

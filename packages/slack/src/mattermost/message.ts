@@ -4,6 +4,7 @@ import { cleanAttachments } from "../attachments.ts";
 import { urlOf } from "../draft.ts";
 import { texts } from "../texts.ts";
 import {
+  attachmentFieldsOf,
   type Fields,
   fieldsOf,
   isAbsent,
@@ -57,7 +58,7 @@ export function cleanMattermostMessage(given: Fields, options: Options = {}): Ma
     pretext: toMarkdown(one.pretext),
     text: toMarkdown(one.text),
     fallback: toMarkdown(one.fallback),
-    fields: listOf(one.fields).map((field) => ({
+    fields: attachmentFieldsOf(one.fields).map((field) => ({
       ...field,
       value: toMarkdown(shownValueOf(field)),
     })),

@@ -11,7 +11,7 @@ import { basicCredentialsOf, bearerOf, type Exchange } from "../../transports/ht
 import type { ChatParts } from "../../transports/http/visit.ts";
 import { answerOf, argumentsOf, lowerCaseKeys, mattermostArgumentsOf } from "./slack/arguments.ts";
 import { type Bot, cachedBotOf, findOwnRoom } from "./slack/call.ts";
-import { sourceOf } from "./slack/content.ts";
+import { sourceOfWebhook } from "./slack/content.ts";
 import { SlackError, saying, slackErrorOf } from "./slack/errors.ts";
 import { METHODS } from "./slack/methods/index.ts";
 import { EXCHANGE_CODE, explainSecret } from "./slack/methods/oauth.ts";
@@ -136,7 +136,7 @@ async function postFromWebhook(exchange: Exchange, parts: ChatParts): Promise<vo
     return await withFailureNoted(bot, "webhook", () => postToWebhook(call));
   }
   const roomId = (await findOwnRoom(call, args.channel)) ?? caller.identity.bot?.roomId ?? 0;
-  await postSource(call, { roomId }, sourceOf(args));
+  await postSource(call, { roomId }, sourceOfWebhook(args));
 }
 
 export const response = inPlainText(async (exchange, parts) => {

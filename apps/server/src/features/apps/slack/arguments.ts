@@ -2,7 +2,7 @@
 // content type, so the body's first character decides.
 
 import { attempt } from "@parley/platform/errors";
-import { type Fields, isFields } from "@parley/slack/values";
+import { type Fields, isFields, listOf } from "@parley/slack/values";
 import type { Exchange } from "../../../transports/http/exchange.ts";
 import { SlackError } from "./errors.ts";
 
@@ -11,6 +11,8 @@ const DEPTH_MAX = 32;
 const PARAMETERS_MAX = 200;
 /** These fields are JSON inside a string: always in a form, and in some JSON bodies too. */
 const NESTED = ["blocks", "attachments", "files", "metadata", "view", "chunks"];
+/** Spares most bodies the slower way of parsing. */
+const NUMBER_AS_VALUE = /"value"\s*:\s*[-\d]/i;
 
 /** `code` is Slack's error for an unreadable body. `read` is the body, if already read. */
 export async function argumentsOf(
@@ -123,8 +125,25 @@ function parse(text: string, code: string): unknown {
   // A remainder that looks like JSON may be part of the message, so it is kept and fails below.
   if (/[{[:]/.test(text.slice(end))) end = text.length;
   try {
-    return JSON.parse(repaired + text.slice(from, end));
+    return parseWithWrittenValues(repaired + text.slice(from, end));
   } catch {
     throw new SlackError(code, "The JSON is malformed.");
   }
+}
+
+/**
+ * A field's value is shown as text, so a number stays as it is written: a double would change
+ * 1234567890123456789 and 1.10. Other numbers stay numbers, since apps read their own data back.
+ */
+function parseWithWrittenValues(json: string): unknown {
+  if (!NUMBER_AS_VALUE.test(json)) return JSON.parse(json);
+  const written = new Map<unknown, Fields>();
+  function revive(this: unknown, key: string, value: unknown, token?: { source: string }): unknown {
+    const name = key.toLowerCase();
+    if (name === "value" && typeof value === "number" && token && token.source !== String(value))
+      written.set(this, { [key]: token.source });
+    if (name === "fields") for (const one of listOf(value)) Object.assign(one, written.get(one));
+    return value;
+  }
+  return JSON.parse(json, revive);
 }

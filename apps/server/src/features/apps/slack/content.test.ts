@@ -6,7 +6,7 @@ import type { Fields } from "@parley/slack/values";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { objectIn } from "./arguments.ts";
-import { contentOf, sourceOf } from "./content.ts";
+import { contentOf, sourceOf, sourceOfWebhook } from "./content.ts";
 import { SlackError } from "./errors.ts";
 import { parseTs, tsOf } from "./ids.ts";
 
@@ -48,6 +48,31 @@ test.each([
   ["\x1b[31mred\x1b[0m\0\r\nnext", "red\nnext"],
 ])("mrkdwn: %j", (text, expected) => {
   expect(shown({ text })).toBe(expected);
+});
+
+test("a webhook shows an attachment's keys at the top level of its body", () => {
+  const fields = [{ title: "Cause", value: "disk" }];
+  const body = { text: "Failed", color: "danger", pretext: "pre", fields };
+  const { card, body: text } = contentOf(sourceOfWebhook(body), body, NAMES);
+  expect(text).toMatch(/Failed.*pre.*Cause.*disk/s);
+  expect(card?.sections.at(-1)?.colour).toBe("#d50200");
+  expect(sourceOfWebhook({ fields }).attachments).toHaveLength(1);
+  expect(sourceOfWebhook({ text: "a", color: "good", fields: [] }).attachments).toBeUndefined();
+});
+
+test.each(["1234567890123456789", "1.10", "-0.50", "1e3", "7"])("a field shows %s", (number) => {
+  const args = objectIn(
+    `{"attachments": [{"fields": [{"title": "n", "value": ${number}}]}], "metadata": {"value": 1.0}}`,
+  );
+  expect(shown(args)).toBe(`fields: n${number}`);
+  expect(args.metadata).toEqual({ value: 1 });
+});
+
+test("fields may be one object, a time may be in milliseconds, and a log may erase its line", () => {
+  const attachment = { text: "\x1b[2Kdone", fields: { Cause: "disk" }, ts: 1_700_000_000_000 };
+  expect(shown({ attachments: [attachment] })).toBe(
+    "done\nfields: Causedisk\nnote: 2023-11-14 22:13 UTC",
+  );
 });
 
 test("no words of a block are dropped in silence", () => {

@@ -25,7 +25,14 @@ import {
   urlOf,
   writeIfFits,
 } from "@parley/slack";
-import { type Fields, isAbsent, isFields, isTrue, textOf } from "@parley/slack/values";
+import {
+  attachmentFieldsOf,
+  type Fields,
+  isAbsent,
+  isFields,
+  isTrue,
+  textOf,
+} from "@parley/slack/values";
 import { objectIn } from "./arguments.ts";
 
 const { CARD_PART_KIND_TEXT: TEXT } = CardPartKind;
@@ -62,6 +69,13 @@ export function sourceOf(args: Fields): Source {
     username: cutToBytes(textOf(args.username).replace(/\s+/g, " ").trim(), 64) || undefined,
     metadata: isFields(args.metadata) ? args.metadata : undefined,
   };
+}
+
+/** A webhook's body may have the keys of one attachment at its top level. */
+export function sourceOfWebhook(args: Fields): Source {
+  const { pretext, color, fields } = args;
+  if (textOf(pretext) === "" && attachmentFieldsOf(fields).length === 0) return sourceOf(args);
+  return sourceOf({ ...args, attachments: [{ pretext, color, fields }, args.attachments].flat() });
 }
 
 /** The `text` of a message that has none, since apps look there for their earlier answers. */
