@@ -6,9 +6,9 @@ type Shortcodes = Readonly<Record<string, string | readonly string[]>>;
 
 /**
  * The pattern of shortcodes in a row, such as `:tada::tada:`. As in the page, none begins after
- * another colon, so `std::thread::spawn` and `fe80::a:1` have none.
+ * another colon, so `std::thread::spawn` and `fe80::a:1` have none. Nor has `example.org/:x:/r`.
  */
-export const SHORTCODES: string = /(?<!:)(?::[\w+-]{1,80}:)+/.source;
+export const SHORTCODES: string = /(?<!:|\.\w{1,24}\/)(?::[\w+-]{1,80}:)+/.source;
 const SHORTCODE = /:([\w+-]+(?:::skin-tone-\d)?):/g;
 
 const AS_PICTURE = /\ufe0f/g;

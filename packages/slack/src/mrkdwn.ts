@@ -1,7 +1,7 @@
 // Reads Slack's markup; export/mrkdwn.ts writes it. Many senders escape nothing, so whatever is not
 // clearly markup stays as it was typed. It runs on outside input, and takes linear time (P11).
 import { type CardPart, CardPartKind, type CardSpan } from "@parley/protocol";
-import { keepsWritten, NO_MARKS, type Notation } from "@parley/protocol/text";
+import { AFTER_ADDRESS, keepsWritten, type Notation, rolesOfMarks } from "@parley/protocol/text";
 import { type Draft, dateSpans, partOf, type Style, span, urlOf } from "./draft.ts";
 import { SHORTCODES, toEmoji } from "./emoji.ts";
 import { unescaped } from "./escapes.ts";
@@ -17,7 +17,6 @@ const FENCE = "```";
 const QUOTED = /^(?:>|&gt;)(?!=|\d(?!\d{0,8}[.)] )) ?/;
 const QUOTES_THE_REST = /^(?:>|&gt;){3} ?/;
 const WORD = /[\p{L}\p{M}\p{N}]/u;
-const SIGNS = new RegExp(NO_MARKS, "y");
 const EVERYBODY = ["here", "channel", "everyone"];
 /** Doubled stars are Markdown's, which Grafana sends. `__` is missing on purpose: `__init__`. */
 const STYLES: Readonly<Record<string, "bold" | "italic" | "struck">> = {
@@ -31,7 +30,10 @@ const TOKEN = new RegExp(
   [
     /`(?<code>[^`\n]+)`/u,
     /<(?<bracketed>[^<>\n]+)>/u,
-    /(?<![\p{L}\p{N}])(?<address>https?:\/\/(?:(?!&[lg]t;)[^\s<>`"])+)/u,
+    new RegExp(
+      String.raw`(?<![\p{L}\p{N}])(?<address>https?://(?:(?!&[lg]t;|${AFTER_ADDRESS.source})[^\s<>\x60"])+)`,
+      "u",
+    ),
     new RegExp(String.raw`(?<![\p{L}\p{N}])(?<emoji>${SHORTCODES})`, "u"),
     /(?<![\p{L}\p{N}])@(?<name>[\p{L}\p{N}](?:[\p{L}\p{M}\p{N}._-]{0,62}[\p{L}\p{M}\p{N}])?)/u,
     /(?<marks>\*+|_+|~+)/u,
@@ -105,19 +107,17 @@ export function spansOfMrkdwn(draft: Draft, text: string, markup: Markup = "all"
     end = index + source.length;
     if (source === "\n") openers.clear();
     const isMarked = markup === "all" || markup === "label";
-    SIGNS.lastIndex = index;
-    if (groups.marks === undefined || !isMarked || !(source in STYLES) || SIGNS.test(text)) {
+    if (groups.marks === undefined || !isMarked || !(source in STYLES)) {
       tokens.push(...atomOf(draft, source, groups, markup, openers));
       continue;
     }
     const [before, after] = [text.charAt(index - 1), text.charAt(end)];
     const token = { marks: source, isPaired: false };
     const opener = openers.get(source);
-    // The `~` in `(~5` or `/~$5` means "about", and ends no style. No style begins after a
-    // backslash.
-    const isEstimate = source === "~" && !WORD.test(before) && /\p{Sc}/u.test(after);
-    const canEnd = /[^\s([{]/.test(before) && !WORD.test(after) && !isEstimate;
-    const canBegin = /\S/.test(after) && !WORD.test(before) && before !== "\\";
+    const { canOpen, canClose } = rolesOfMarks(text, index, end);
+    // Slack formats no part of a word.
+    const canEnd = canClose && /[^\s([{]/.test(before) && !WORD.test(after);
+    const canBegin = canOpen && /\S/.test(after) && !WORD.test(before);
     if (opener !== undefined && canEnd) {
       opener.isPaired = token.isPaired = true;
       openers.delete(source);

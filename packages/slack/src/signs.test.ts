@@ -31,6 +31,7 @@ describe.for(Object.entries(READERS))("%s", ([name, read]) => {
     "~$5/~$10",
     "**/*.ts and **/*.js",
     ">5 users",
+    "contoso.example.org/:x:/r",
     "2001:db8::a:1 fe80::1234:1 2001:db8::100:1 2001:DB8::cd:1 ::a::b",
   ])("%j stays as it is", (text) => {
     expect(shownOf({ text })).toBe(text);

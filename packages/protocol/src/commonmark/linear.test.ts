@@ -8,6 +8,7 @@ import { hideSigns, MARKDOWN } from "./signs.ts";
 const UNITS = [
   ...[" ", "\n", "-", "- ", "> ", "|", "1", "1.", "a ", "a\\", "\\", "_", "__a", "*", "`", " `"],
   ...["][", "](", "&a", " =1", "+ 1\n", "- \n", "1) ", "]: a\n=", "/*", "* ", "-*", "+ a\n\n"],
+  ...["\t", "a\t", "a\tb\n ", "a   "],
 ];
 const FACTOR = 16;
 /** Quadratic work takes sixteen times as long for one long text as for as many short ones. */
@@ -49,6 +50,8 @@ test.each([
   "a\n=\n",
   '<a b="c" ',
   "*[a* ",
+  "長*",
+  "http://a.b/a，",
   "a\\.",
   "\\(a",
   "1. a\n- a\n",

@@ -2,8 +2,9 @@
 import MarkdownIt, { type Options, type Token } from "markdown-it";
 import cjkFriendly from "markdown-it-cjk-friendly";
 import { LIMITS } from "../generated/limits.ts";
-import { addressAt, IN_ADDRESS } from "../text/inline.ts";
+import { AFTER_ADDRESS, addressAt, IN_ADDRESS } from "../text/inline.ts";
 import { DEPTH_MAX, isLinkUrl } from "../text/tree.ts";
+import { onlyAroundPhrases } from "./emphasis.ts";
 import { showNeedlessEscapes } from "./escapes.ts";
 import { mattermostDialect } from "./plugins.ts";
 import { type Dialect, STAND_IN } from "./signs.ts";
@@ -18,6 +19,8 @@ const PICTURE_SIZE = /^ =(?:\d{1,5}(?:x\d{0,5})?|x\d{1,5})(?=[ )])/;
 /** A tag of HTML that has attributes. It ends before the next `<`, which keeps the time linear. */
 const TAG = /<[a-z][\w-]*(?:\s+[\w:-]+=(?:"[^"<]*"|'[^'<]*'))+\s*\/?>/iy;
 const IN_HIDDEN_ADDRESS = new RegExp(`${IN_ADDRESS.source}|${STAND_IN.source}`, "uy");
+/** So far from an address's start, a sentence's punctuation is looked for. */
+const ADDRESS_SEARCHED_MAX = 512;
 /** An address with a bracket after its host. */
 const HAS_BRACKET = /^\w+:\/\/[^/?#]*[/?#].*[([{]/;
 
@@ -44,7 +47,9 @@ function createParser(): MarkdownIt {
   parser.linkify.add("ftp:", null);
   // The parser ends an address at nested brackets, so one with brackets ends as in typed text.
   const matchAtStart = parser.linkify.matchAtStart.bind(parser.linkify);
-  parser.linkify.matchAtStart = (text) => {
+  parser.linkify.matchAtStart = (rest) => {
+    const end = rest.slice(0, ADDRESS_SEARCHED_MAX).search(AFTER_ADDRESS);
+    const text = end < 0 ? rest : rest.slice(0, end);
     const link = matchAtStart(text);
     if (!link || !HAS_BRACKET.test(text.slice(0, link.url.length + 1))) return link;
     const url = addressAt(text, 0, [{ marks: "*_~" }], IN_HIDDEN_ADDRESS);
@@ -76,7 +81,7 @@ function createParser(): MarkdownIt {
     state.pos += tag.length;
     return true;
   });
-  return parser.use(cjkFriendly);
+  return parser.use(cjkFriendly).use(onlyAroundPhrases);
 }
 
 /** Undefined if the result is too large. Repeated references and padded rows can inflate it. */

@@ -1,7 +1,7 @@
 // Tells Markdown's "marks", which format, from "signs": the same characters meant literally, as in
-// `C:\a\.ssh` or `2*3*4`. Signs are hidden from the parser. Every pattern takes linear time (P11).
+// `C:\a\.ssh` or `>=5`. Signs are hidden from the parser. Every pattern takes linear time (P11).
+// text/emphasis.ts has the rule for the marks of bold, italics and strikethrough.
 import type { Notation } from "../text/keeps-written.ts";
-import { NO_MARKS } from "../text/no-marks.ts";
 
 /** "mattermost-export" keeps doubtful backslashes, since nobody can resend an imported text. */
 export type Dialect = "github" | "mattermost" | "mattermost-export";
@@ -25,20 +25,17 @@ export const MARKDOWN: Notation = {
 };
 
 /** Each sign is hidden as one of the code points that Unicode reserves for a program's own use. */
-const SIGNS = "\\*_+-#>)<=";
+const SIGNS = "\\*_+-#>)<= \t";
 const FIRST_STAND_IN = 0xfdd0;
-export const STAND_IN = /[\ufdd0-\ufdd9]/g;
+export const STAND_IN = /[\ufdd0-\ufddb]/g;
 /** Matches an `@` after a backslash that `hideSigns` has hidden. */
 export const AT_AFTER_BACKSLASH = /([@＠])(?<=\ufdd0.)/;
 
 const IN_ANY_DIALECT = [
-  NO_MARKS,
   // A schedule for cron: `* * * * *`. Three stars alone are a divider.
   /\*(?<=^[ \t>-]{0,32}\*)(?! \* \* *$)(?: \*(?!\S))+/,
-  // A masked number, `****1234`, and an amount that begins an item, `- + 5`.
-  /(?<!\S)\*{4,}(?=\d)|\+(?= \d)(?<=^[ \t>]{0,32}(?:[-*]|\d{1,9}[.)]) \+)/,
-  // A product, unlike `*green*houses`, and a pattern for files.
-  /(?<=[a-zA-Z\d)])\*(?=[a-zA-Z\d(])(?<!(?<!\S)\*\p{L}{2,64}\*)|(?<!\S)\*(?=\.\w)/u,
+  // An amount that begins an item, `- + 5`.
+  /\+(?= \d)(?<=^[ \t>]{0,32}(?:[-*]|\d{1,9}[.)]) \+)/,
   // A name in a program: `__init__.py`, `a.__b__`.
   /(?<=[./\\])__\w{1,64}__|\b__\w{1,64}__(?=\.\w|[(/\\])|\b__(?:init|main|name|file)__\b/,
   // The arms of a shrug.
@@ -64,6 +61,10 @@ const BACKSLASH_IN_MATTERMOST = /(\\(?:[-`*{}[\]()#+.!_>|~]|\\(?!\w)))|\\/g;
 /** The start of a Windows network path, such as `\\server\_old`. */
 export const SERVER = /(?<![\\\w])\\\\(?=[a-zA-Z\d][\w.-]{0,62}\\[._$])/;
 const WORD = /[^\s`<>]+/g;
+/** Neighbouring lines, of which none has the mark of a block. */
+const LINES_OF_TEXT = /(?:^(?![ \t]*(?:[-*+]\s|\d+[.)]\s|[>#|]|```|~~~|$)).+\n?)+/gm;
+/** A line without an indent, whose columns are parted by a tab or by three spaces. */
+const ROW = /^\S(?:.*\S)?(?:\t| {3})[ \t]*\S/m;
 const SIGNED_LINE = /^([ \t>]{0,32})([-+]) /;
 
 /** A text that already has stand-ins can't be parsed, since `showSigns` would change it. */
@@ -73,6 +74,7 @@ export const hasStandIns = (text: string): boolean => text.search(STAND_IN) >= 0
 export function hideSigns(text: string, dialect: Dialect): string {
   let hidden = text.replace(SIGNS_IN[dialect], (found) => found.replace(/[\\*_+#>)<=-]/g, hide));
   if (text.includes("+ ")) hidden = hidePlusAndMinus(hidden);
+  if (ROW.test(text)) hidden = hideEmptyCells(hidden);
   if (!text.includes("\\")) return hidden;
   hidden = hidden.replace(WORD, (word) => (isPath(word) ? word.replaceAll("\\", hide) : word));
   if (dialect === "github") return hidden;
@@ -83,7 +85,16 @@ export function showSigns(text: string): string {
   return text.replace(STAND_IN, (one) => SIGNS.charAt(one.charCodeAt(0) - FIRST_STAND_IN));
 }
 
-const hide = (sign: string): string => String.fromCharCode(FIRST_STAND_IN + SIGNS.indexOf(sign));
+export function hide(sign: string): string {
+  return String.fromCharCode(FIRST_STAND_IN + SIGNS.indexOf(sign));
+}
+
+/** Among lines with columns, an indent stands for empty cells, and the parser would drop it. */
+function hideEmptyCells(text: string): string {
+  return text.replace(LINES_OF_TEXT, (run) =>
+    ROW.test(run) ? run.replace(/^[ \t]+/gm, (indent) => [...indent].map(hide).join("")) : run,
+  );
+}
 
 /** Whether the word has a drive, a server, a hidden backslash, or a single one before a letter. */
 function isPath(word: string): boolean {

@@ -1,5 +1,5 @@
 // Writes a message's tree as CommonMark.
-import { NO_MARKS } from "../text/no-marks.ts";
+import { rolesOfMarks } from "../text/emphasis.ts";
 import { normalize } from "../text/normalize.ts";
 import { formatNumber } from "../text/numbering.ts";
 import {
@@ -106,18 +106,50 @@ function writeInline(nodes: readonly Syntax[]): string {
     if (needsBoundary(nodes[at + 1])) text = text.replace(/[^\s\p{P}$+<=>^`|~]$/u, toEntity);
     return kindOf(nodes[at + 1]) === "a" ? text.replace(/!$/, "\\!") : text;
   });
-  return written
-    .map((piece, at) => (typeof nodes[at] === "string" ? besideMarks(piece, written, at) : piece))
-    .join("")
-    .replace(/^\s|\s$/g, toEntity);
+  for (const at of nodes.keys()) makeMarksCount(nodes, written, at);
+  return written.join("").replace(/^\s|\s$/g, toEntity);
 }
 
-/** Writes the character next to a mark as an entity, if the two would read as a power or a path. */
-function besideMarks(text: string, written: readonly string[], at: number): string {
-  const before = written[at - 1]?.slice(-3) ?? "";
-  const after = written[at + 1]?.slice(0, 4) ?? "";
-  const start = NO_MARKS.test(before + text.slice(0, 2)) ? text.replace(/^./, toEntity) : text;
-  return NO_MARKS.test(start.slice(-1) + after) ? start.replace(/.$/, toEntity) : start;
+/** If a format's mark would read as a sign, its neighbours become entities: first the outer one. */
+function makeMarksCount(nodes: readonly Syntax[], written: string[], at: number): void {
+  const marks = MARKS[kindOf(nodes[at]) ?? ""];
+  if (marks === undefined) return;
+  const children = childrenOf(nodes[at]);
+  const rolesAt = (isEnd: boolean) => {
+    const before = written[at - 1] ?? "";
+    const own = written[at] ?? "";
+    const start = before.length + (isEnd ? own.length - marks.length : 0);
+    return rolesOfMarks(before + own + (written[at + 1] ?? ""), start, start + marks.length);
+  };
+  const change = (index: number, edit: (text: string) => string, skipped = 0) => {
+    const text = written[index] ?? "";
+    const end = text.length - skipped;
+    written[index] = text.slice(0, skipped) + edit(text.slice(skipped, end)) + text.slice(end);
+  };
+  if (!rolesAt(false).canOpen && typeof nodes[at - 1] === "string") change(at - 1, withLastEncoded);
+  if (!rolesAt(false).canOpen && typeof children[0] === "string")
+    change(at, withFirstEncoded, marks.length);
+  if (!rolesAt(true).canClose && typeof nodes[at + 1] === "string")
+    change(at + 1, withFirstEncoded);
+}
+
+/** A character as it is written: an entity, an escape, or itself. */
+const WRITTEN_CHARACTER = /&#\d+;|\\?./gsu;
+
+function withFirstEncoded(text: string): string {
+  const [first = "", ...rest] = text.match(WRITTEN_CHARACTER) ?? [];
+  return encode(first) + rest.join("");
+}
+
+function withLastEncoded(text: string): string {
+  const characters = text.match(WRITTEN_CHARACTER) ?? [];
+  return characters.slice(0, -1).join("") + encode(characters.at(-1) ?? "");
+}
+
+function encode(written: string): string {
+  return written.startsWith("&#")
+    ? written
+    : written.replace(/^\\?(.)$/su, (_, one) => toEntity(one));
 }
 
 /** Within a word, only `*` and `~` format, and only text that has letters at both ends. */

@@ -9,6 +9,12 @@ export const UNSPACED =
 /** A run of ASCII letters and digits, or one other character that an address may have. */
 export const IN_ADDRESS = /[a-zA-Z\d]+|[!#-;=?-_a-~\p{L}\p{M}\p{N}]/uy;
 
+/** Punctuation of page titles, and Persian's half-space. It belongs to a path between letters. */
+const WITHIN_PATH = /(?<=[\p{L}\p{M}\p{N}])[–’・\u200c](?=[\p{L}\p{N}])/uy;
+
+/** A sentence's punctuation, at which every reader ends an address. */
+export const AFTER_ADDRESS = /(?<=[!-~])[，。、；：！？）」“”»]/;
+
 /**
  * In order: code, `\*escaped\*`, `\@`, `[label](url)`, `<url>`, a bare address, an email address,
  * and marks. Repetitions are bounded where a failed match would be retried at every position.
@@ -135,11 +141,16 @@ export function addressAt(
   inAddress: RegExp = IN_ADDRESS,
 ): string {
   let end = start;
+  let hasPath = false;
   // An unspaced script after ASCII ends it, except in a page's title: `/wiki/2020年`, `/東京2020大会`.
   for (let depth = 0, isAfterAscii = false, isInTitle = false; ; ) {
     inAddress.lastIndex = end;
-    const [sign] = inAddress.exec(text) ?? [];
+    WITHIN_PATH.lastIndex = end;
+    const found: string[] | null =
+      inAddress.exec(text) ?? (hasPath ? WITHIN_PATH.exec(text) : null);
+    const sign: string | undefined = found?.[0];
     if (sign === undefined) break;
+    hasPath ||= sign === "/" && !":/".includes(text.charAt(end - 1));
     depth += Number("([{".includes(sign)) - Number(")]}".includes(sign));
     const isUnspaced = UNSPACED.test(sign);
     const isProse = isAfterAscii && isUnspaced && !isInTitle;
@@ -165,7 +176,16 @@ function canOpen(marks: string, before: string, after: string): boolean {
 function canClose(marks: string, before: string, after: string): boolean {
   if (!/(?:[^\s\\\p{Ps}]|[:'-]\()$/u.test(before)) return false;
   if (marks.length > 1 && UNSPACED.test(before + after)) return true;
+  // Only people type these two. `write` has stored the others, and counts on their reading.
+  if ((marks === "*" || marks === "~") && standsBetweenTerms(before, after)) return false;
   return !/^(?:\.?[\p{L}\p{N}]|[(\\])/u.test(after);
+}
+
+/** Whether a sign follows a separator and begins the next term, as in `~$5-~$10` or `*.a,*.b`. */
+export function standsBetweenTerms(before: string, after: string): boolean {
+  return (
+    /(?:[,;/=(\p{Pd}]|(?<!\+)\+)$/u.test(before) && /^(?:\p{Sc}|[./-][\p{L}\p{N}])/u.test(after)
+  );
 }
 
 /** Wraps the nodes since the openers, and returns the marks left over. `***` pairs in parts. */

@@ -31,6 +31,7 @@ export const MISREAD_SIGNS: readonly string[] = [
   "* * * * *",
   "~$120 (~$55)",
   "fe80::a:1",
+  "include=*.js,*.ts",
 ];
 const withSigns = (texts: fc.Arbitrary<string>, ...more: string[]): fc.Arbitrary<string> =>
   fc.oneof({ arbitrary: texts, weight: 30 }, fc.constantFrom(...MISREAD_SIGNS, ...more));

@@ -1,5 +1,13 @@
 // Pastes into either kind of field. The reader of documents loads on demand.
-import { isCodeOpen, kindOf, type MessageText, type Syntax } from "@parley/protocol/text";
+import {
+  AFTER_ADDRESS,
+  isCodeOpen,
+  kindOf,
+  type MessageText,
+  parseInline,
+  type Syntax,
+  textIn,
+} from "@parley/protocol/text";
 import { flushSync } from "react-dom";
 import { pasteInBox } from "./box-pasting.ts";
 import { findCopiedTree } from "./copied-message.ts";
@@ -72,7 +80,7 @@ export async function paste(target: Target, clipboard: Clipboard): Promise<reado
     pastePlainText(target, text);
     return isLiteral || html === "" ? [] : ["formatting"];
   }
-  const tree = html === "" ? findCopiedTree(text) : undefined;
+  const tree = linkToWhole(text.trim()) ?? (html === "" ? findCopiedTree(text) : undefined);
   if (tree) return pasteTree(target, text, tree);
   if (html !== "" && reader === undefined) await waitForReader();
   const pasted: Pasted =
@@ -82,6 +90,16 @@ export async function paste(target: Target, clipboard: Clipboard): Promise<reado
   if (pasted.tree) return pasteTree(target, text, pasted.tree, pasted.leftOut);
   if (!editor || !pasteCells(editor, text)) pastePlainText(target, text);
   return pasted.leftOut;
+}
+
+/** A paste that is only an address is one link, even where a typed one would end earlier. */
+function linkToWhole(url: string): Syntax[] | undefined {
+  if (!ADDRESS.test(url) || AFTER_ADDRESS.test(url)) return undefined;
+  const [first = ""] = parseInline(url);
+  // Punctuation at its end belongs to a sentence.
+  const isCutShort = /[\p{L}\p{N}]/u.test(url.slice(textIn(first).length));
+  if (kindOf(first) !== "a" || !isCutShort) return undefined;
+  return [{ kind: "p", children: [{ kind: "a", url, children: [url] }] }];
 }
 
 /** Pastes tab-separated text as cells. Lines without tabs stay in one cell if that has text. */

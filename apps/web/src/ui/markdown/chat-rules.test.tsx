@@ -9,9 +9,15 @@ const html = (text: string) =>
 
 test.each([
   ["sums", ["2*3*4=24", "a * b * c", "2**3**4", "(a+b)*(c+d)*e", "长*宽*高", "x[0]*y[1]*2"]],
-  ["ranges", ["3~5 days, 100~200 dollars", "a~b~c", "~5 or ~6", "~/a ~/b~"]],
+  [
+    "ranges",
+    ["3~5 days, 100~200 dollars", "a~b~c", "~5 or ~6", "~$5-~$10", "~€5/~€10", "~/a ~/b~"],
+  ],
   ["paths", ["\\\\server\\share\\_x", "C:\\Users\\ann\\.ssh", "new_folder\\*.txt", "/a/_b_/c"]],
-  ["patterns", ["*.txt,*.md", "*.*", "*.test.*", "**/dist/**", "^a.*b.*$", "\\d+\\.\\[x\\]"]],
+  [
+    "patterns",
+    ["*.txt,*.md", "*/5,*/10", "*.*", "*.test.*", "**/dist/**", "^a.*b.*$", "\\d+\\.\\[x\\]"],
+  ],
   ["names", ["__init__.py", "__main__", "a_b_c", "_x_.py", "git@example.org:a/b.git"]],
   ["code", ["f(*args, **kwargs)", "count(*), sum(*)", "/*x*/", '"*" or "*"', "a[0](b)", ">>> 1"]],
   ["casts and scripts", ["void *p = (int*)q;", "(*a) + (b*)", "#!/bin/sh\n# Build it\nmake"]],
@@ -63,6 +69,9 @@ test.each([
   ["**", "https://example.org/_a_/", "**です"],
   ["_see ", "https://example.org/~a", "_!"],
   ["", "https://example.org/id_", "؟"],
+  ["", "https://example.org/wiki/2023–24_L’Aquila", "– and"],
+  ["‘", "https://example.org/wiki/ジョン・レノン", "’"],
+  ["", "https://example.org", "’s page"],
 ])("in %s%s%s the link ends with the address", (before, url, after) => {
   expect(html(before + url + after)).toContain(`href="${url}"`);
 });

@@ -755,3 +755,16 @@ test.each(["ltr", "rtl"])("on an %s page, a list states the direction that align
   const doc = toDocument({ body: "1. مرحبا بكم جميعا\n2. API" });
   expect(decorationsOf(doc, page).find(0, 0)).toMatchObject([{ type: { attrs: { dir: "rtl" } } }]);
 });
+
+test.each(["costs ~$5-~$10 a month", "*/5,*/10 job"])("%s is sent as it was typed", (text) => {
+  expect(new Typist().type(text).message).toEqual({ body: text });
+});
+
+test("a paste that is only an address links to all of it", async () => {
+  const url = "https://example.org/docs/Q3報告.pdf";
+  const typist = new Typist();
+  await typist.paste(url);
+  expect(parse(typist.message)).toEqual([
+    { kind: "p", children: [{ kind: "a", url, children: [url] }] },
+  ]);
+});

@@ -21,7 +21,7 @@ interface Formatted {
   readonly source: string;
 }
 
-/** Remembers the last format for `restoreMarks`, also over a full stop, as in `_config_.yml`. */
+/** Remembers the last format for `restoreMarks`, also over one of `./-`, as in `_config_.yml`. */
 export const lastFormatted: Plugin = new Plugin<Formatted | undefined>({
   state: {
     init: () => undefined,
@@ -31,7 +31,7 @@ export const lastFormatted: Plugin = new Plugin<Formatted | undefined>({
       if (!tr.docChanged) return tr.selectionSet || tr.storedMarksSet ? undefined : last;
       const { head } = tr.selection;
       const isNextSign = tr.doc.nodeSize === tr.before.nodeSize + 1 && head === last.to + 1;
-      return isNextSign && tr.doc.textBetween(last.to, head) === "." ? last : undefined;
+      return isNextSign && /^[./-]$/.test(tr.doc.textBetween(last.to, head)) ? last : undefined;
     },
   },
 });
