@@ -44,6 +44,7 @@ test("P17, P19: by keyboard and speech alone, sign in, answer a mention, hear ar
     })
     .toContain("it is **fine**");
   await hearArrivals(ada, ben, { kitchen, garden, direct });
+  await hearBursts(ada, ben, kitchen);
   await joinAndMute(ada, stage, ben, direct);
 });
 
@@ -103,6 +104,17 @@ async function hearArrivals(
     expect(heard.filter((utterance) => utterance.includes(words))).toHaveLength(1);
   }
   expect(heard.filter((utterance) => /old line|Message actions/.test(utterance))).toEqual([]);
+}
+
+/** Messages that arrive together, as after a reconnection, are spoken in their order. */
+async function hearBursts(ada: Listener, ben: ParleyClient, roomId: number): Promise<void> {
+  for (const dish of ["rice", "beans", "salad"]) {
+    const bodies = [1, 2, 3, 4, 5].map((step) => `${dish} step ${step}`);
+    const heard = () => ada.speech.match(new RegExp(`${dish} step \\d`, "g"));
+    await Promise.all(bodies.map((body) => ben.send(roomId, body)));
+    await expect.poll(heard).toHaveLength(bodies.length);
+    expect(heard()).toEqual(bodies);
+  }
 }
 
 async function joinAndMute(

@@ -28,6 +28,7 @@ function keepLines(this: ShadowRoot): void {
   Object.assign(globalThis, { spokenLines });
   new MutationObserver((changes) => {
     const added = changes.flatMap(({ addedNodes }) => [...addedNodes]);
-    spokenLines.push(...added.map(({ textContent }) => textContent ?? ""));
+    // Announcements that come together share a node, with a line each.
+    spokenLines.push(...added.flatMap(({ textContent }) => textContent?.split("\n") ?? []));
   }).observe(this, { childList: true });
 }

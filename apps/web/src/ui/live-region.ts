@@ -3,6 +3,11 @@ import { useEffect } from "react";
 
 /** A screen reader may fetch a line's text only when its turn comes. */
 const KEPT_MS = 30_000;
+/** Nodes that the browser reports together are spoken in any order, so they come this far apart. */
+const GAP_MS = 250;
+
+const waiting: string[] = [];
+let isInGap = false;
 
 // Screen readers watch only regions that were there before the change.
 const region = globalThis.document && createRegion();
@@ -18,9 +23,20 @@ function createRegion(): ShadowRoot {
 
 /** Has a screen reader say `text` once, after what it is saying now. */
 export function speak(text: string): void {
-  const line = region?.appendChild(document.createElement("p"));
-  line?.append(text);
-  setTimeout(() => line?.remove(), KEPT_MS);
+  waiting.push(text);
+  if (!isInGap) appendWaiting();
+}
+
+/** All that waits becomes one node, with a line for each text. */
+function appendWaiting(): void {
+  isInGap = waiting.length > 0;
+  if (!isInGap) return;
+  const text = waiting.splice(0).join("\n");
+  const node = region?.appendChild(document.createElement("p"));
+  node?.style.setProperty("white-space", "pre");
+  node?.append(text);
+  setTimeout(() => node?.remove(), KEPT_MS);
+  setTimeout(appendWaiting, GAP_MS);
 }
 
 /** Speaks `text` at first, and whenever it changes. */
