@@ -59,6 +59,32 @@ test("a row is named by its state, its author and its text, also without a heade
   await expect.poll(speech).toContain(said);
 });
 
+test("Chromium keeps names and words apart in a row of the inbox, at every width", async () => {
+  const { listener, writer, roomId, open } = await pair("nell");
+  const third = await stage.client("nell-third");
+  await stage.enter(third, "nell-room");
+  const threadRootSeq = (await listener.send(roomId, "topic")).message.seq;
+  await writer.send(roomId, "one", { threadRootSeq });
+  await third.send(roomId, "two", { threadRootSeq });
+  const page = await open("/inbox");
+  const tools = await page.context().newCDPSession(page);
+  // Playwright works names out by itself, so it misses the spaces that the browser drops.
+  const name = async () => {
+    const { nodes } = await tools.send("Accessibility.getFullAXTree");
+    const names = nodes.filter(({ role }) => role?.value === "article").map(({ name }) => name);
+    return names.map((one) => `${one?.value}`.replace(/\p{Cf}/gu, "")).join("|");
+  };
+  await tools.send("Accessibility.enable");
+  const apart = /nell-third\s+#nell-room topic nell-pal\s+one nell-third\s+two/;
+  for (const width of [1700, 700, 1700]) {
+    await page.setViewportSize({ width, height: 900 });
+    await page.locator(".item").waitFor();
+    // The name follows the layout, which follows the width in the next frame.
+    await page.evaluate(() => new Promise(requestAnimationFrame));
+    expect(await name()).toMatch(apart);
+  }
+});
+
 test("each arrival is spoken once, and scrolling, one's own words and mere talk are not", async () => {
   const { listener, writer, roomId, open, fill } = await pair("olga");
   const otherId = await stage.enter(writer, "olga-other");
