@@ -306,6 +306,8 @@ describe("without a network", () => {
     await tab.getByRole("main").getByRole("button", { name: "Try again" }).waitFor();
     expect(await page.locator(".pill").textContent()).toBe("You're offline.");
     await expect.poll(() => failed.textContent()).toContain("You're offline.");
+    const inbox = await person.tab(`${stage.originOf(1)}/inbox`);
+    await inbox.getByText("Can't check for new items right now.").waitFor();
 
     await network.setOffline(context, false);
     await page.getByRole("img", { name: "map.png" }).waitFor();

@@ -1,8 +1,9 @@
 // The rows of one filter, with what is unread above the rest.
 import { ActivityKind, type InboxRow, type InboxState } from "@parley/client/browser";
 import { useLayoutEffect, useRef } from "react";
+import { outage } from "../../../text/problem-text.ts";
 import { useChat, useRooms } from "../../../ui/chat-context.ts";
-import { useProblemText } from "../../../ui/hooks.ts";
+import { useProblemText, useStore } from "../../../ui/hooks.ts";
 import { ShowMore } from "../../../ui/paged-list.tsx";
 import { Alert, EmptyState, QuietButton, Status } from "../../../ui/parts.tsx";
 import { DueGroup } from "../../messages/scheduled/scheduled-card.tsx";
@@ -78,5 +79,8 @@ function useVisit(filter: Filter): InboxState {
     return () => inbox.show(undefined);
   }, [inbox, name]);
   const state = useInbox();
-  return state.filter === name ? state : { ...state, status: "loading", rows: [], more: "none" };
+  const isOffline = useStore(outage) === "offline";
+  if (state.filter !== name) return { ...state, status: "loading", rows: [], more: "none" };
+  // Until a server has answered, `Inbox` can't tell a slow start from a missing network.
+  return state.status === "loading" && isOffline ? { ...state, status: "offline" } : state;
 }
