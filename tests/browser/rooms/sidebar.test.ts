@@ -76,6 +76,34 @@ describe("the sidebar", () => {
     await expect.poll(() => page.title()).toBe("Direct messages · Parley");
   });
 
+  test("P17: “Mark all as read” clears a new room and a reaction too, unless it is undone", async () => {
+    const own = await stage.client("nadia");
+    const other = await stage.client("nadia-pal");
+    const roomId = await stage.enter(own, "n-home");
+    await stage.enter(other, "n-home");
+    const { seq } = (await own.send(roomId, "done")).message;
+    await other.call("react", { roomId, seq, emoji: "👍", add: true });
+    await other.call("inviteMember", {
+      roomId: await stage.enter(other, "n-new"),
+      username: "nadia",
+    });
+    const unreadRows = async () =>
+      (await own.call("listInbox", { summaryOnly: true })).summary?.unread.length;
+    const { page } = await stage.browserOf(own, { room: "n-quiet" });
+    await expect.poll(() => page.title()).toMatch(/^\(1\)/);
+
+    await fromSidebarMenu(page, "Mark all as read");
+    await expect.poll(() => page.title()).toBe("#n-quiet · Parley");
+    await button(page, "Undo").click();
+    await expect.poll(() => page.title()).toMatch(/^\(1\)/);
+    expect(await unreadRows()).toBe(2);
+
+    await fromSidebarMenu(page, "Mark all as read");
+    await button(page, "Dismiss").click();
+    await expect.poll(unreadRows).toBe(0);
+    expect(await page.title()).toBe("#n-quiet · Parley");
+  });
+
   test("rows keep their places; folding, hiding and closing follow the account", async () => {
     const { own, other, direct, rooms } = await colleagues("fayola", ["f-ant", "f-bee", "f-cat"]);
     await own.send(direct, "Thanks!");

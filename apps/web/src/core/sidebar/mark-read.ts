@@ -2,6 +2,7 @@
 import { type Room, unreadOf } from "@parley/client/browser";
 import type { Chat } from "../../chat/chat.ts";
 import { heldMarksOf, KEEP_UNREAD_MARK } from "../../chat/held-marks.ts";
+import { heldNoticesOf } from "../../chat/held-notices.ts";
 import { listedOf } from "../../chat/seen.ts";
 import { isDirect, roomName } from "../../ui/format.ts";
 import { toast, toastProblem } from "../../ui/toast.tsx";
@@ -38,16 +39,24 @@ export function skipUnread(chat: Chat, room: Room): void {
 
 export function markAllAsRead(chat: Chat, rooms: readonly Room[]): void {
   const { inbox } = listedOf(chat);
-  const items = itemsNeedingMarks(inbox?.getSnapshot().unread ?? []);
+  const listed = inbox?.getSnapshot().unread ?? [];
+  const items = itemsNeedingMarks(listed);
+  const notices = listed.filter(({ noticeId }) => noticeId > 0);
+  const noticeIds = notices.map(({ noticeId }) => noticeId);
+  const heldNotices = heldNoticesOf(chat);
+  heldNotices.hold(noticeIds);
   // Unlike a read position, these marks can be taken back, so they are sent at once.
   Promise.all(items.map((item) => inbox?.markRead(item))).catch(toastProblem);
+  const onEnd = () => void heldNotices.send(noticeIds).catch(toastProblem);
   const onUndo = () => {
+    heldNotices.release(noticeIds);
     Promise.all(items.map((item) => inbox?.markUnread(item))).catch(toastProblem);
   };
   const unread = rooms.filter((room) => unreadOf(room).unread > 0 || room.markedSeq > 0);
-  const count = new Set([...unread.map(({ id }) => id), ...items.map(({ roomId }) => roomId)]).size;
+  const itemRoomIds = [...items, ...notices].map(({ roomId }) => roomId);
+  const count = new Set([...unread.map(({ id }) => id), ...itemRoomIds]).size;
   if (count === 0) toast({ text: t("sidebar.allRead") });
-  else withUndo(chat, unread, t("sidebar.markedAllRead", { count }), { onUndo });
+  else withUndo(chat, unread, t("sidebar.markedAllRead", { count }), { onUndo, onEnd });
 }
 
 /** Returns how to undo it while the toast shows. */

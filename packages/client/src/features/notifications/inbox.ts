@@ -35,6 +35,8 @@ export interface InboxOptions
   readonly later?: LaterList;
   /** How far this device has read, before the servers know. Call `refresh` when that changes. */
   readonly readTo?: (roomId: number, threadRootSeq: number) => number;
+  /** The same for a reaction or an addition to a room. */
+  readonly isNoticeRead?: (noticeId: number) => boolean;
 }
 
 /** Only "unread" and "caught-up" say that the rows are complete. */
@@ -288,7 +290,8 @@ export class Inbox extends LivePages<InboxState, InboxPages> {
 
   #asReadHere(item: ActivityItem): ActivityItem {
     if (!isUnread(item)) return item;
-    const { roomId, threadRootSeq, needsMark } = item;
+    const { roomId, threadRootSeq, needsMark, noticeId } = item;
+    if (this.#options.isNoticeRead?.(noticeId)) return { ...item, unreadCount: 0, unreadSeqs: [] };
     // An item that `needsMark` stays unread until it is marked, however far its room is read.
     const readTo = needsMark ? 0 : (this.#options.readTo?.(roomId, threadRootSeq) ?? 0);
     const marked = this.#ownMarks.flatMap((mark) => (mark.roomId === roomId ? mark.seqs : []));

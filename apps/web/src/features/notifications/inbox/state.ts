@@ -2,6 +2,7 @@
 import { ActivityKind, Inbox, type InboxState } from "@parley/client/browser";
 import type { RefObject } from "react";
 import { heldMarksOf } from "../../../chat/held-marks.ts";
+import { heldNoticesOf } from "../../../chat/held-notices.ts";
 import { perChat } from "../../../chat/per-chat.ts";
 import { listedOf } from "../../../chat/seen.ts";
 import { useChat } from "../../../ui/chat-context.ts";
@@ -17,7 +18,10 @@ export const inboxOf = perChat((chat) => {
     reads.isWatching(roomId, rootSeq)
       ? Number.POSITIVE_INFINITY
       : Math.max(reads.seenTo(roomId, rootSeq), held.heldTo(roomId, rootSeq));
-  const inbox = new Inbox({ client, sync, accountId, later: laterOf(chat), readTo });
+  const notices = heldNoticesOf(chat);
+  const isNoticeRead = (noticeId: number): boolean => notices.getSnapshot().has(noticeId);
+  const inbox = new Inbox({ client, sync, accountId, later: laterOf(chat), readTo, isNoticeRead });
+  notices.subscribe(() => inbox.refresh());
   reads.subscribe(() => inbox.refresh());
   held.subscribe(() => inbox.refresh());
   listedOf(chat).inbox = inbox;
