@@ -150,7 +150,7 @@ async function serve(
 function prepareProcess(): void {
   writePrivately();
   tuneAllocator();
-  releaseSpareMemory({ whileQuiet: trimAllocator });
+  releaseSpareMemory({ afterPeriod: trimAllocator });
 }
 
 function tuneForServing(): void {

@@ -28,12 +28,11 @@ export function hasBurstEnded({ threadMs, processMs }: Usage, peakMs: number): b
 export interface SpareMemoryHooks {
   /** Drops the thread's caches. */
   readonly afterBurst?: () => void;
-  /** Called after every period in which the process was not busy. */
-  readonly whileQuiet?: () => void;
+  readonly afterPeriod?: () => void;
 }
 
 /** Collects the calling thread's garbage after each burst, for as long as the thread lives. */
-export function releaseSpareMemory({ afterBurst, whileQuiet }: SpareMemoryHooks = {}): void {
+export function releaseSpareMemory({ afterBurst, afterPeriod }: SpareMemoryHooks = {}): void {
   let measure = watchUsage();
   let peakMs = 0;
   setInterval(async () => {
@@ -45,7 +44,7 @@ export function releaseSpareMemory({ afterBurst, whileQuiet }: SpareMemoryHooks 
       // Where the inspector is refused, V8 collects in its own time.
       await collectGarbage().catch(() => {});
     }
-    if (used.processMs <= QUIET_MS_MAX) whileQuiet?.();
+    afterPeriod?.();
     measure = watchUsage();
   }, PERIOD_MS).unref();
 }
