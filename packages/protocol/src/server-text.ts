@@ -52,7 +52,10 @@ export function declareTexts<const English extends Record<string, string>>(
  * only programs or operators get, and for an error that the page words by its reason and subject.
  */
 export function en(parts: TemplateStringsArray, ...values: (string | number)[]): ServerText {
-  return { id: "", values: {}, english: String.raw({ raw: parts }, ...values) };
+  // Checks build their texts also when they pass. `String.raw` would make a send a tenth dearer.
+  let english = parts[0] ?? "";
+  for (const [at, value] of values.entries()) english += `${value}${parts[at + 1]}`;
+  return { id: "", values: {}, english };
 }
 
 /** Undefined for a text without an id. A value that is itself a text is sent in English. */
