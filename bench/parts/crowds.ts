@@ -2,7 +2,7 @@
 // Both meet the same changes in the machine's speed, so differences show that rounds in turn hide.
 import { setTimeout as sleep } from "node:timers/promises";
 import { allFeatures } from "../all-features.ts";
-import { nameOfBaseline, olderProgram } from "../checkouts.ts";
+import { nameOfBaseline } from "../checkouts.ts";
 import { total, watchCpu } from "../cpu.ts";
 import { Crowd, TYPING_MS } from "../crowd/crowd.ts";
 import { onParley } from "../crowd/on-parley.ts";
@@ -21,10 +21,11 @@ export async function crowds(options: Options): Promise<Report> {
   if (against === undefined) return { sections: {} };
   // Together they load the machine as one whole crowd does.
   const people = Math.ceil(options.people / 2);
-  const company = { people, founder: await olderProgram(options) };
-  const ours = await onParley({ name: "Parley", program }, company, allFeatures);
+  // Each founds the same company by itself, since two copies of one would need the same ports.
+  const own = { name: "Parley", program };
+  const ours = await onParley(own, { people, founder: program }, allFeatures);
   const baseline = { name: nameOfBaseline(against), program: against };
-  const theirs = await onParley(baseline, company, allFeatures);
+  const theirs = await onParley(baseline, { people, founder: against }, allFeatures);
   const played: { our: number; their: number }[] = [];
   for (let round = 0; round < rounds; round += 1) {
     const order = round % 2 === 0 ? [ours, theirs] : [theirs, ours];
