@@ -16,7 +16,7 @@
 
 /** Signs that may pass for Markdown. The changelog has it too. It takes linear time (P11). */
 export const MAYBE_CHANGED: RegExp =
-  /[\\|]|__|_\{|::|\* \*|\*{4}|<br|[^\s*]\*+[^\s*]|\*\.\w|\]:|\]\([^\s()]+ |```[^\s`]+ |^[ \t>*-]*(\d+[.)]|\+|>[=\d]|[-*#>] *$)/im;
+  /[\\|]|__|_\{|::|\* \*|\*{4}|<br|[^\s*]\*+[^\s*]|\*\.\w|\s\*[,;/]|\t|\S {3}|\]:|\]\([^\s()]+ |```[^\s`]+ |^[ \t>*-]*(\d+[.)]|\+|>[=\d]|[-*#>] *$)/im;
 
 export function mayHaveChangedIn050(text: string, hasAttachments: boolean): boolean {
   return hasAttachments || MAYBE_CHANGED.test(text);
