@@ -21,6 +21,11 @@ interface Column extends Heading {
 const VALUE_LENGTH_MAX = 100;
 const ADDRESSES: Fields = ["email", "otherEmail"];
 const NAMES: Fields = ["wholeName", "name", "otherName"];
+/** Headings of columns that the import doesn't need, and that are not about another person. */
+const OWN_DETAILS = new Set(
+  `id title jobtitle position role department company office location city country phone
+  phonenumber telephonenumber mobile mobilephone status enabled usertype`.split(/\s+/),
+);
 
 /** `sample` has some of the rows below the header. */
 export function withoutOtherPeople(
@@ -74,7 +79,11 @@ function isSuspect(column: Column, own: readonly Column[], all: readonly Column[
   const first = findFirstLike(column, own.slice(0, own.indexOf(column)));
   if (first === undefined) return false;
   const between = all.slice(all.indexOf(first), all.indexOf(column));
-  return between.some((one) => !own.includes(one)) || isShared(column, first);
+  return between.some((one) => !own.includes(one) && !isOwnDetail(one)) || isShared(column, first);
+}
+
+function isOwnDetail({ word, bracket }: Heading): boolean {
+  return bracket === "" && OWN_DETAILS.has(word);
 }
 
 /** The first of `known` that gives the same address or name, under whichever heading. */
