@@ -58,7 +58,8 @@ export async function sends(options: Options): Promise<Report> {
   ];
   const results = new Map<string, Series>();
   for (let round = 0; round < options.rounds; round += 1) {
-    for (const entrant of entrants) {
+    // Nobody should always follow the same contestant, or always come first.
+    for (const entrant of round % 2 === 0 ? entrants : entrants.toReversed()) {
       const series = await measure(entrant, options);
       const samples = [...(results.get(entrant.id)?.samples ?? []), ...series.samples];
       if (samples.length > 0) results.set(entrant.id, { ...series, samples });
