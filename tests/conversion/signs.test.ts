@@ -75,6 +75,10 @@ describe.for(Object.entries(ROUTES))("%s", ([name, convert]) => {
         }
   });
 
+  test.each(["*failed*", "*build failed*", "_failed_"])("%s is a format before a bracket", (text) =>
+    expect(convert(`it ${text}(#12)`)).toBe(`it ${text.slice(1, -1)}(#12)`),
+  );
+
   test("an address ends at the punctuation of the sentence, and not within its path", () => {
     const linked = (text: string) =>
       JSON.stringify(

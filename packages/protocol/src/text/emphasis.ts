@@ -90,6 +90,8 @@ function beginsPhrase({ marks, before, after }: Run): boolean {
 function endsPhrase({ marks, before, after }: Run): boolean {
   if (standsBetweenTerms(before.slice(-NEAR), after)) return false;
   if (marks.length > 1) return true;
+  // Plain words between two marks are no factor, as in `*failed*(#12)`.
+  if (after.startsWith("(") && isAfterMarkedWords(marks, before)) return true;
   // A name or a formula goes on, as in `*a*.log`, `a*(b)` and `b_{j}`.
   if (/^(?:\.[a-z\d]|[({])/i.test(after)) return false;
   if (marks !== "*") return true;
@@ -97,4 +99,8 @@ function endsPhrase({ marks, before, after }: Run): boolean {
   const isInPath = before.endsWith("/") && !before.includes("://");
   const isQuoted = /^["']/.test(after) && before.at(-1) === after[0];
   return !isInBrackets && !isInPath && !isQuoted;
+}
+
+function isAfterMarkedWords(mark: string, before: string): boolean {
+  return /(?<!\S)([*_~])(?:\p{L}+ )*\p{L}{2,}$/u.exec(before)?.[1] === mark;
 }
