@@ -12,7 +12,7 @@ const PARAMETERS_MAX = 200;
 /** These fields are JSON inside a string: always in a form, and in some JSON bodies too. */
 const NESTED = ["blocks", "attachments", "files", "metadata", "view", "chunks"];
 /** Spares most bodies the slower way of parsing. */
-const NUMBER_AS_VALUE = /"value"\s*:\s*[-\d]/i;
+const MAY_HAVE_FIELDS = /"fields"/i;
 
 /** `code` is Slack's error for an unreadable body. `read` is the body, if already read. */
 export async function argumentsOf(
@@ -136,14 +136,26 @@ function parse(text: string, code: string): unknown {
  * 1234567890123456789 and 1.10. Other numbers stay numbers, since apps read their own data back.
  */
 function parseWithWrittenValues(json: string): unknown {
-  if (!NUMBER_AS_VALUE.test(json)) return JSON.parse(json);
-  const written = new Map<unknown, Fields>();
+  if (!MAY_HAVE_FIELDS.test(json)) return JSON.parse(json);
+  const written = new Map<unknown, Map<string, string>>();
   function revive(this: unknown, key: string, value: unknown, token?: { source: string }): unknown {
-    const name = key.toLowerCase();
-    if (name === "value" && typeof value === "number" && token && token.source !== String(value))
-      written.set(this, { [key]: token.source });
-    if (name === "fields") for (const one of listOf(value)) Object.assign(one, written.get(one));
+    if (typeof value === "number" && token && token.source !== String(value))
+      written.set(this, (written.get(this) ?? new Map()).set(key, token.source));
     return value;
   }
-  return JSON.parse(json, revive);
+  const parsed: unknown = JSON.parse(json, revive);
+  for (const field of shownFieldsIn(parsed)) {
+    Object.assign(field, Object.fromEntries(written.get(field) ?? []));
+  }
+  return parsed;
+}
+
+/** The `fields` of a message and of its attachments. Mattermost ignores the case of keys. */
+function shownFieldsIn(value: unknown): Fields[] {
+  return listOf(value)
+    .flatMap((one) => Object.entries(one))
+    .flatMap(([key, inner]) => {
+      if (/^fields$/i.test(key)) return listOf(inner);
+      return /^(attachments|props|update)$/i.test(key) ? shownFieldsIn(inner) : [];
+    });
 }

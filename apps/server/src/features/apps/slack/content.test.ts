@@ -61,11 +61,16 @@ test("a webhook shows an attachment's keys at the top level of its body", () => 
 });
 
 test.each(["1234567890123456789", "1.10", "-0.50", "1e3", "7"])("a field shows %s", (number) => {
-  const args = objectIn(
-    `{"attachments": [{"fields": [{"title": "n", "value": ${number}}]}], "metadata": {"value": 1.0}}`,
-  );
-  expect(shown(args)).toBe(`fields: n${number}`);
-  expect(args.metadata).toEqual({ value: 1 });
+  for (const fields of [`[{"title": "n", "value": ${number}}]`, `{"n": ${number}}`]) {
+    expect(shown(objectIn(`{"attachments": [{"fields": ${fields}}]}`))).toBe(`fields: n${number}`);
+  }
+});
+
+test("an app's own data keeps its numbers, also under the name fields", () => {
+  const own = '{"fields": [{"value": 20.0}]}';
+  const json = `{"metadata": {"event_payload": ${own}},
+    "attachments": [{"actions": [{"integration": {"context": ${own}}}]}]}`;
+  expect(objectIn(json)).toEqual(JSON.parse(json));
 });
 
 test("fields may be one object, a time may be in milliseconds, and a log may erase its line", () => {
