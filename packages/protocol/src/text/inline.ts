@@ -10,10 +10,10 @@ export const UNSPACED =
 export const IN_ADDRESS = /[a-zA-Z\d]+|[!#-;=?-_a-~\p{L}\p{M}\p{N}]/uy;
 
 /** Punctuation of page titles, and Persian's half-space. It belongs to a path between letters. */
-const WITHIN_PATH = /(?<=[\p{L}\p{M}\p{N}])[–’・\u200c](?=[\p{L}\p{N}])/uy;
+const WITHIN_PATH = /(?<=[\p{L}\p{M}\p{N}])(?!’s\b)[–’・\u200c](?=[\p{L}\p{N}])/uy;
 
-/** A sentence's punctuation, at which every reader ends an address. */
-export const AFTER_ADDRESS = /(?<=[!-~])[，。、；：！？）」“”»]/;
+/** A sentence's punctuation, at which every reader ends an address. Paired brackets are none. */
+export const AFTER_ADDRESS = /(?<=[!-~])(?:[，。、；：！？“”»]|[）」](?<![（「][^\s/）」]{0,64}.))/;
 
 /**
  * In order: code, `\*escaped\*`, `\@`, `[label](url)`, `<url>`, a bare address, an email address,

@@ -96,9 +96,10 @@ export async function paste(target: Target, clipboard: Clipboard): Promise<reado
 function linkToWhole(url: string): Syntax[] | undefined {
   if (!ADDRESS.test(url) || AFTER_ADDRESS.test(url)) return undefined;
   const [first = ""] = parseInline(url);
-  // Punctuation at its end belongs to a sentence.
-  const isCutShort = /[\p{L}\p{N}]/u.test(url.slice(textIn(first).length));
-  if (kindOf(first) !== "a" || !isCutShort) return undefined;
+  const rest = url.slice(textIn(first).length);
+  // Chinese and Japanese put no space between an address and the sentence that goes on.
+  const isSentence = !/[\p{L}\p{N}]/u.test(rest) || /[@＠，。、；：！？]/.test(rest);
+  if (kindOf(first) !== "a" || isSentence) return undefined;
   return [{ kind: "p", children: [{ kind: "a", url, children: [url] }] }];
 }
 

@@ -72,6 +72,7 @@ test.each([
   ["", "https://example.org/wiki/2023–24_L’Aquila", "– and"],
   ["‘", "https://example.org/wiki/ジョン・レノン", "’"],
   ["", "https://example.org", "’s page"],
+  ["", "https://example.org/acme/api", "’s page"],
 ])("in %s%s%s the link ends with the address", (before, url, after) => {
   expect(html(before + url + after)).toContain(`href="${url}"`);
 });

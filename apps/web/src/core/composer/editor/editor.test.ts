@@ -760,11 +760,24 @@ test.each(["costs ~$5-~$10 a month", "*/5,*/10 job"])("%s is sent as it was type
   expect(new Typist().type(text).message).toEqual({ body: text });
 });
 
-test("a paste that is only an address links to all of it", async () => {
-  const url = "https://example.org/docs/Q3報告.pdf";
-  const typist = new Typist();
-  await typist.paste(url);
-  expect(parse(typist.message)).toEqual([
-    { kind: "p", children: [{ kind: "a", url, children: [url] }] },
-  ]);
-});
+test.each(["Q3報告.pdf", "資料（2024）.pdf"])(
+  "a pasted address links to all of %s",
+  async (file) => {
+    const url = `https://example.org/docs/${file}`;
+    const typist = new Typist();
+    await typist.paste(url);
+    expect(parse(typist.message)).toEqual([
+      { kind: "p", children: [{ kind: "a", url, children: [url] }] },
+    ]);
+  },
+);
+
+test.each(["doc请@张三看一下", "文档，请确认"])(
+  "the pasted sentence %s is no link",
+  async (end) => {
+    const body = `https://example.org/${end}`;
+    const typist = new Typist();
+    await typist.paste(body);
+    expect(typist.message).toEqual({ body });
+  },
+);
