@@ -87,6 +87,8 @@ describe.for(Object.entries(ROUTES))("%s", ([name, convert]) => {
     expect(linked("详见 https://example.org/a，谢谢")).toBe("https://example.org/a");
     expect(linked("Siehe „https://example.org/a“.")).toBe("https://example.org/a");
     expect(decodeURI(linked("https://example.org/2023–24") ?? "")).toMatch(/2023–24$/);
+    expect(linked("（https://example.org/a）")).toBe("https://example.org/a");
+    expect(decodeURI(linked("https://example.org/資料（2024）.pdf") ?? "")).toMatch(/）\.pdf$/);
   });
 
   if (name === "Slack") return;
@@ -104,6 +106,7 @@ describe.for(Object.entries(ROUTES))("%s", ([name, convert]) => {
   test.each([
     "Item\tQ1\tQ2\n\t\t5\nb\t1\t2",
     "x\n\n\tQ1\tQ2\na\t1\t2\n\t3\t4",
+    "a\tb\tpath\n\t\tC:\\_old",
     "Host     Used  Free\ndb1      10    90\n               55",
   ])("the values of %j keep their columns", (text) => expect(convert(text)).toBe(text));
 });

@@ -74,9 +74,13 @@ export const hasStandIns = (text: string): boolean => text.search(STAND_IN) >= 0
 export function hideSigns(text: string, dialect: Dialect): string {
   let hidden = text.replace(SIGNS_IN[dialect], (found) => found.replace(/[\\*_+#>)<=-]/g, hide));
   if (text.includes("+ ")) hidden = hidePlusAndMinus(hidden);
-  if (ROW.test(text)) hidden = hideEmptyCells(hidden);
-  if (!text.includes("\\")) return hidden;
-  hidden = hidden.replace(WORD, (word) => (isPath(word) ? word.replaceAll("\\", hide) : word));
+  if (text.includes("\\")) hidden = hideBackslashes(hidden, dialect);
+  // Last, since a hidden indent would count as a part of the first word.
+  return ROW.test(text) ? hideEmptyCells(hidden) : hidden;
+}
+
+function hideBackslashes(text: string, dialect: Dialect): string {
+  const hidden = text.replace(WORD, (word) => (isPath(word) ? word.replaceAll("\\", hide) : word));
   if (dialect === "github") return hidden;
   return hidden.replace(BACKSLASH_IN_MATTERMOST, (sign, kept?: string) => kept ?? hide(sign));
 }
