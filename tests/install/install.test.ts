@@ -16,7 +16,8 @@ import { toolTests } from "./tools.ts";
 describe.runIf(process.platform === "linux")("a release", { timeout: 900_000 }, () => {
   // The shell has its own time limit, and then shows what hangs.
   beforeAll(makeRelease, 0);
-  afterAll(() => rmSync(WORK, { recursive: true, force: true }));
+  // Deleting the many installations can take minutes on a busy disk.
+  afterAll(() => rmSync(WORK, { recursive: true, force: true }), 0);
 
   describe("from npm", npmTests);
   describe("as an SDK", sdkTests);

@@ -53,8 +53,9 @@ async function upgradeAllAtOnce({ shell }: Lab): Promise<void> {
   const writeAndLook = async () => {
     sent.push(`note-${sent.length}`);
     await shell.run(`parley send attic ${sent.at(-1)} ${flags}`);
-    const { output } = await shell.attempt(`parley status --json ${flags}`);
-    return output.match(/"version": ?"99\.0\.0"/g)?.length === 3;
+    const { stdout } = await shell.attempt(`parley status --json ${flags}`);
+    const members: { version?: string }[] = stdout === "" ? [] : JSON.parse(stdout).members;
+    return members.filter(({ version }) => version === "99.0.0").length === 3;
   };
   await Promise.all([
     ...WAYS.map((way, at) => shell.run(on(at + 1, `cd next\n${installing(way, "99.0.0")}`))),
