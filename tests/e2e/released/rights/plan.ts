@@ -2,6 +2,7 @@
 import type { Release } from "../../../harness/program-before.ts";
 import { type Actor, newActors } from "./actors.ts";
 import { type Call, isRoute, operationsOf } from "./api.ts";
+import { OUTSIDER_ATTEMPTS } from "./outsider-attempts.ts";
 import { type Cast, Scene, type Table } from "./scene.ts";
 import { SEATS, type SeatName } from "./seats.ts";
 import { Refusal, type Team } from "./team.ts";
@@ -67,11 +68,15 @@ export async function prepare(team: Team, older: Release): Promise<Plan> {
     attempts.push(...made);
   }
 
-  await inParallel(actors, async (actor) => {
+  const outsiders = actors.filter(({ teamTable }) => teamTable === OUTSIDER_ATTEMPTS);
+  const insiders = actors.filter((actor) => !outsiders.includes(actor));
+  await inParallel(insiders, async (actor) => {
     await play(actor, HOME, actor.teamTable);
     // Not everybody can have every seat: a guest makes no room.
     for (const seat of actor.seats) await play(actor, seat, actor.roomTable).catch(ignoreRefusal);
   });
+  // Last, since an outsider's code from OAuth expires after five minutes.
+  for (const actor of outsiders) await play(actor, HOME, actor.teamTable);
   return {
     independent: attempts.filter(({ row }) => !(row in LAST_ATTEMPTS)),
     last: Object.keys(LAST_ATTEMPTS).flatMap((name) => attempts.filter(({ row }) => row === name)),
