@@ -5,6 +5,7 @@ import { GIF } from "image-size/types/gif";
 import { HEIF } from "image-size/types/heif";
 import { JPG } from "image-size/types/jpg";
 import { PNG } from "image-size/types/png";
+import { View } from "image-size/types/view";
 import { WEBP } from "image-size/types/webp";
 
 /** SVG is left out because it can run scripts. */
@@ -32,10 +33,11 @@ export interface Picture {
 
 /** Of several images in one file, the largest counts. Throws if it can't be read. */
 function readHeader(bytes: Uint8Array): { type: string; width: number; height: number } {
-  const found = READERS.find(([, reader]) => reader.validate(bytes));
+  const view = View.from(bytes);
+  const found = READERS.find(([, reader]) => reader.validate(view));
   if (found === undefined) throw new Error("unknown format");
   const [format, reader] = found;
-  const { type = format, images = [], ...first } = reader.calculate(bytes);
+  const { type = format, images = [], ...first } = reader.calculate(view);
   const { width, height } = images.reduce(
     (largest, one) => (one.width * one.height > largest.width * largest.height ? one : largest),
     first,

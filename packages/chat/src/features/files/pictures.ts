@@ -2,6 +2,7 @@
 import { en, LIMITS } from "@parley/protocol";
 import { JPG } from "image-size/types/jpg";
 import { PNG } from "image-size/types/png";
+import { View } from "image-size/types/view";
 import { WEBP } from "image-size/types/webp";
 import { invalid, tooLarge } from "../../validation/checks.ts";
 import { texts } from "./texts.ts";
@@ -32,13 +33,13 @@ function headerOf(
   bytes: Uint8Array,
   formats: Formats,
 ): { mediaType: string; sides: number[] } | undefined {
-  // The library reads past the end of a view into its buffer, so it gets a copy.
-  const data = new Uint8Array(bytes);
+  // The library can read past the end of a view into its buffer, so it gets a copy.
+  const view = View.from(new Uint8Array(bytes));
   try {
     for (const [mediaType, format] of Object.entries(formats)) {
-      if (!format.validate(data)) continue;
-      const { width, height } = format.calculate(data);
-      return { mediaType, sides: [width, height, ...(format === JPG ? frameSides(data) : [])] };
+      if (!format.validate(view)) continue;
+      const { width, height } = format.calculate(view);
+      return { mediaType, sides: [width, height, ...(format === JPG ? frameSides(view) : [])] };
     }
   } catch {
     // The header is cut off or damaged.
@@ -47,9 +48,8 @@ function headerOf(
 }
 
 /** A crafted JPEG can show the library one frame header and a browser another, so all count. */
-function* frameSides(data: Uint8Array): Generator<number> {
-  const view = new DataView(data.buffer);
-  for (let at = 0; at + 9 < data.length; at += 1) {
+function* frameSides(view: DataView): Generator<number> {
+  for (let at = 0; at + 9 < view.byteLength; at += 1) {
     const isFrame = [0xffc0, 0xffc1, 0xffc2, 0xffc3, 0xffc9, 0xffca].includes(view.getUint16(at));
     // Decoders insist that the length fits the number of components.
     if (isFrame && view.getUint16(at + 2) === 8 + 3 * view.getUint8(at + 9))

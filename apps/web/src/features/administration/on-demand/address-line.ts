@@ -1,6 +1,6 @@
 // Reads addresses as a mail program lists them. A name counts only where the line is well formed.
 import { lowerAscii } from "@parley/protocol/domains";
-import { addressParser } from "postal-mime";
+import { type Address, addressParser, type Mailbox } from "postal-mime";
 
 export interface Addressee {
   readonly displayName: string;
@@ -17,14 +17,25 @@ const BETWEEN_WORDS = /[\s<>"()[\],;:|]+/;
 /** Every word with an `@` gets a row, also where the parser drops it or takes it for a name. */
 export function readAddressLine(given: string): Addressee[] {
   const line = given.replace(LINK, "");
-  const parts = addressParser(line, { flatten: true });
+  const parts = addressParser(line).flatMap(mailboxesOf);
   const emails = emailsIn(line);
   const isEach = (some: string[]) => [...new Set(some)].join() === [...new Set(emails)].join();
   if (isEach(parts.flatMap(({ address }) => (address ? lowerAscii(address) : []))))
-    return parts.map(({ name, address = "" }) => readPart(name, lowerAscii(address), line));
+    return parts.map(({ name, address }) => readPart(name, lowerAscii(address), line));
   const hasWords = line.split(BETWEEN_WORDS).some((word) => /^[^@]*\p{L}[^@]*$/u.test(word));
   const unused = hasWords ? [line.trim()] : [];
   return emails.map((email, at) => ({ displayName: "", email, unused: at === 0 ? unused : [] }));
+}
+
+/** The parser takes a malformed address for a name, and `Ida Berg: ida@x.org` for a group. */
+function mailboxesOf(entry: Address): Mailbox[] {
+  if (entry.group === undefined) {
+    const isMalformed = entry.address === "" && /^[^\s@]*@\S*$/.test(entry.name);
+    return [isMalformed ? { name: "", address: entry.name } : entry];
+  }
+  const members = entry.group.flatMap(mailboxesOf);
+  if (members.length > 1) return members;
+  return members.map(({ name, address }) => ({ name: name || entry.name, address }));
 }
 
 function readPart(written: string, email: string, line: string): Addressee {

@@ -28,6 +28,7 @@ test.each([
   "To: Ida Berg [mailto:ida@x.org]",
   "- Ida Berg (ida@x.org)",
   "1. Ida Berg <ida@x.org>",
+  "Ida Berg: ida@x.org",
   "Ida Berg: ida@x.org.",
   "Ask Ida at ida@x.org",
   "Ida\tBerg\tida@x.org",
