@@ -123,7 +123,11 @@ test('the README\'s "Five minutes"', { timeout: 600_000 }, async ({ skip }) => {
   await expect.poll(() => count("acknowledged"), SLOWLY).toBeGreaterThan(0);
   first.press(inStep(3, "2") + inStep(3, "k"));
   await first.shows(/4 of 5 nodes running/);
-  const leading = panel.locator('li[data-state="running"]', { hasText: "leader" });
+  // The panel may learn of the kill later than the terminal.
+  const leading = panel.locator('li[data-state="running"]', {
+    hasText: "leader",
+    hasNot: panel.getByText("node 2", { exact: true }),
+  });
   const leader = (await leading.locator("strong").textContent())?.replace(/\D/g, "");
   first.press(`${leader}k`);
   await first.shows(/3 of 5 nodes running/);

@@ -52,7 +52,7 @@ describe.skipIf(MINIO.problem)("a recording of over 100 MiB", () => {
     await page.getByText("Saved.").waitFor();
     await page.getByRole("link", { name: "cinema" }).click();
     await chooseLarge(page, stage.cluster, "again.wav", talk);
-    await page.locator(".uploads").getByText("128 MB").waitFor();
+    await page.locator(".uploads").getByText("128 MiB").waitFor();
 
     const node = await servingNode(page);
     await button("Show talk.wav").click();
