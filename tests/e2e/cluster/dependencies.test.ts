@@ -80,6 +80,10 @@ describe.runIf(HAS_SWIFT)("the health of what a cluster depends on", () => {
     for (const kind of kinds) await expect.poll(() => works(kind), PROBED).toBe(true);
     const working = async () => (await status()).match(/^.*: ok · last success/gm);
     await expect.poll(working, PROBED).toHaveLength(kinds.length + 1);
+    // The event of the bot's joining must be acknowledged in the log, or it would wait too.
+    await owner.send(roomId, "hello");
+    await expect.poll(() => app.events.length, PROBED).toBeGreaterThan(0);
+    await expect.poll(async () => (await health("app"))?.backlog ?? 0, PROBED).toBe(0);
 
     // Nobody uploads a file or signs in, so only the probes can find those two.
     swift.fault = { kind: "vanish", afterBytes: 0 };
