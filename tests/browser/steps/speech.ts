@@ -28,7 +28,7 @@ function keepLines(this: ShadowRoot): void {
   Object.assign(globalThis, { spokenLines });
   new MutationObserver((changes) => {
     const added = changes.flatMap(({ addedNodes }) => [...addedNodes]);
-    // Announcements that come together share a node, with a line each.
-    spokenLines.push(...added.flatMap(({ textContent }) => textContent?.split("\n") ?? []));
+    // Announcements that come together share a node, with a sentence each.
+    spokenLines.push(...added.flatMap(({ textContent }) => textContent?.split(".\n") ?? []));
   }).observe(this, { childList: true });
 }

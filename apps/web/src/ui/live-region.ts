@@ -27,13 +27,15 @@ export function speak(text: string): void {
   if (!isInGap) appendWaiting();
 }
 
-/** All that waits becomes one node, with a line for each text. */
+/**
+ * All that waits becomes one node, with a sentence for each text. The page shows a line break as a
+ * space. That must stay so, because Linux's speech server can repeat parts of a text with breaks.
+ */
 function appendWaiting(): void {
   isInGap = waiting.length > 0;
   if (!isInGap) return;
-  const text = waiting.splice(0).join("\n");
+  const text = waiting.splice(0).join(".\n");
   const node = region?.appendChild(document.createElement("p"));
-  node?.style.setProperty("white-space", "pre");
   node?.append(text);
   setTimeout(() => node?.remove(), KEPT_MS);
   setTimeout(appendWaiting, GAP_MS);
