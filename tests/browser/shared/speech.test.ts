@@ -1,4 +1,4 @@
-// What the page gives a screen reader. orca.alone.test.ts checks that a real one says it.
+// What the page gives a screen reader. orca.test.ts checks that a real one says it.
 import { uploadFile } from "@parley/client/files";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";

@@ -1,6 +1,5 @@
 // A day with the screen reader Orca. Ada's page is never looked at: the test knows what Orca says,
-// and what her colleague and the servers get. It runs alone, because a browser that is starved of
-// processor time reports several announcements at once, and Orca then repeats some.
+// and what her colleague and the servers get.
 import type { ParleyClient } from "@parley/client";
 import { expect, test } from "vitest";
 import { callBar, FAKE_MEDIA, startCall } from "../calls/steps.ts";
