@@ -50,7 +50,7 @@ function stripJpeg(file: Uint8Array): Stripped {
   for (const { marker, whole } of segmentsOf(file)) {
     const body = whole.subarray(4);
     const is = (app: number, name: string) => marker === app && startsWith(body, name);
-    // `image-size` overlooks a frame that comes first.
+    // The `image-size` of earlier releases overlooks a frame that comes first.
     if (marker >= 0xc0 && marker <= 0xc2 && parts.length === 1) parts.push(segment(COMMENT, []));
     const isImage = marker >= 0xc0 && marker < APP0;
     if (isImage || is(APP2, "ICC_PROFILE\0") || is(APP14, "Adobe")) parts.push(whole);
