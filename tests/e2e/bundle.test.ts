@@ -2,7 +2,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { freePort } from "../harness/ports.ts";
@@ -15,8 +15,8 @@ const folder = fs.mkdtempSync(join(tmpdir(), "parley-bundle-"));
 
 /** Fills the folder with the sources, and with links to the packages that are installed here. */
 function copySources(): void {
-  // The manual stays built.
-  const filter = (path: string) => !/(?<!\/help)\/dist$/.test(path);
+  // The manual stays built, and so do the libraries that npm installed inside a workspace.
+  const filter = (path: string) => !/^(apps|packages)\/[^/]+\/dist$/.test(relative(ROOT, path));
   const code = ["apps", "packages", "scripts", "node_modules/@parley"];
   const manual = ["docs", "CHANGELOG.md", "config", "deploy"];
   for (const part of ["package.json", "package-lock.json", "tsconfig.json", ...code, ...manual]) {
