@@ -37,7 +37,7 @@ interface KnownSend {
   readonly roomId: number;
   readonly clientMessageId: string;
   readonly body: string;
-  /** The sender's previous send in the room; "" = none. */
+  /** The send before it in the sender's outbox for this room; "" = none. */
   readonly after: string;
 }
 
@@ -117,7 +117,7 @@ export class Intruder implements Checker {
       if (this.#writes.length > REMEMBERED_MAX) this.#writes.shift();
     }
     if (operation.kind.kind !== "send") return;
-    const { roomId, clientMessageId, body } = operation.kind;
+    const { roomId, clientMessageId, body, ordered } = operation.kind;
     const key = `${operation.client} ${roomId}`;
     this.#sends.push({
       client,
@@ -126,7 +126,8 @@ export class Intruder implements Checker {
       body,
       after: this.#lastSend.get(key) ?? "",
     });
-    this.#lastSend.set(key, clientMessageId);
+    // A poll does not wait in the outbox. A copy that named it could overtake those that do.
+    if (ordered) this.#lastSend.set(key, clientMessageId);
     if (this.#sends.length > REMEMBERED_MAX) this.#sends.shift();
   }
 
