@@ -1,6 +1,6 @@
 // P12, P13, P14: random stories of a company, in which everybody tries every secret they ever had.
 import { OPERATIONS } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { raiseStateVersionCommand } from "../../packages/chat/src/machine/commands.ts";
 import {
@@ -38,7 +38,7 @@ test("P12, P13, P14: nobody gets what is not theirs, by any operation", LONG, as
   };
   for (const theme of ALL_THEMES) {
     const stories = fc.limitShrink(storiesAbout(theme), SHRINKS_MAX);
-    await fc.assert(fc.asyncProperty(stories, holds), { numRuns: STORIES_PER_THEME });
+    await fc.assert(fc.property(stories, holds), { numRuns: STORIES_PER_THEME });
   }
 
   // An operation that is always refused has shown nothing, so further stories keep trying it.
@@ -46,7 +46,8 @@ test("P12, P13, P14: nobody gets what is not theirs, by any operation", LONG, as
   for (let seed = 1; seed <= 60 && untried().length > 0; seed += 1) {
     const steps = untried().filter((name) => name in STEPS) as StepName[];
     const stories = ALL_THEMES.map((theme) => storiesAbout(theme, ["send", ...steps]));
-    for (const story of fc.sample(fc.oneof(...stories), { seed, numRuns: 1 })) await holds(story);
+    for (const story of await fc.sample(fc.oneof(...stories), { seed, numRuns: 1 }))
+      await holds(story);
   }
   expect(untried()).toEqual([]);
   expect(done).toContain(PROOF);
@@ -63,7 +64,7 @@ test("P12, P13, P14: nobody gets what is not theirs, by any operation", LONG, as
 test("P12: nor for a moment, with a search after every step", LONG, async () => {
   const stories = fc.oneof(...ALL_THEMES.map((theme) => storiesAbout(theme)));
   const holds = async (story: Story) => void (await expectNoBreach(story, 1));
-  await fc.assert(fc.asyncProperty(fc.limitShrink(stories, SHRINKS_MAX), holds), {
+  await fc.assert(fc.property(fc.limitShrink(stories, SHRINKS_MAX), holds), {
     numRuns: Math.ceil(STORIES_PER_THEME / 3),
   });
 });
@@ -74,7 +75,7 @@ test(
   async () => {
     const stories = storiesAbout("apps in use", ["rotate the secrets", "addSecondFactor", "login"]);
     const done: string[] = [];
-    for (const story of fc.sample(stories, { seed: 1, numRuns: STORIES_PER_THEME / 2 }))
+    for (const story of await fc.sample(stories, { seed: 1, numRuns: STORIES_PER_THEME / 2 }))
       done.push(...(await expectNoBreach(story, 50)).done);
     expect(done).toEqual(expect.arrayContaining(["resealFactors", "replaceLinkKeys"]));
   },
@@ -83,7 +84,7 @@ test(
 test("P13: people who used LDAP before an import stay under the directory", LONG, async () => {
   const stories = storiesAbout("ldap", ["importMessages", "invite all who wait", "syncDirectory"]);
   const formats: unknown[] = [];
-  for (const story of fc.sample(stories, { seed: 1, numRuns: STORIES_PER_THEME / 2 }))
+  for (const story of await fc.sample(stories, { seed: 1, numRuns: STORIES_PER_THEME / 2 }))
     formats.push((await expectNoBreach(story, 50)).workspace.format);
   expect(formats).toContain("mattermost");
 });
@@ -96,7 +97,7 @@ test("P12, P15: a later import respects hidden history and legal holds", LONG, a
   const steps = names.map((name) => [name, [0]] as const);
   await expectNoBreach({ sharesIds: true, needsGroups: false, steps }, 50);
   const numRuns = IS_SOAK ? STORIES_PER_THEME : 0;
-  for (const story of fc.sample(storiesAbout("imported people", names), { seed: 1, numRuns }))
+  for (const story of await fc.sample(storiesAbout("imported people", names), { seed: 1, numRuns }))
     await expectNoBreach(story, 50);
 });
 
@@ -171,6 +172,6 @@ test.for([
       await company.propose(raiseStateVersionCommand(STATE_VERSION));
       expect(working(company)).toEqual(before);
     };
-    await fc.assert(fc.asyncProperty(stories, holds), { numRuns: STORIES_PER_THEME });
+    await fc.assert(fc.property(stories, holds), { numRuns: STORIES_PER_THEME });
   },
 );

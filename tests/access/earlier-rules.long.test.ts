@@ -1,5 +1,5 @@
 // Tests the checker: under an earlier release's rules, random stories must find its known faults.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   STATE_VERSION_0_3_0,
@@ -22,7 +22,7 @@ async function expectBreaches(
   breaches: Readonly<Record<string, number>>,
   stepsPerSearch?: number,
 ) {
-  const stories = fc.sample(arbitrary, { seed: 1, numRuns: STORIES_MAX });
+  const stories = await fc.sample(arbitrary, { seed: 1, numRuns: STORIES_MAX });
   const known = Object.values(breaches);
   const missing = new Set(Object.keys(breaches));
   for (const number of new Set([...known, ...stories.keys()])) {

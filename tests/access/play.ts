@@ -1,5 +1,5 @@
 // Plays a random story in a small company, and has everybody try everything after each step.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Breach, Company, SCIM_SECRET, type Settings } from "./company.ts";
 import { JOB_STEP_MS } from "./deliveries.ts";
 import { observeAccounts } from "./entries.ts";

@@ -11,7 +11,7 @@ import { NO_REAL_TEXTS, realTexts } from "./real-texts.ts";
 import { shownOf } from "./shown.ts";
 import { expectAllArrive, expectFormatted, expectIntact, type Trial } from "./verdict.ts";
 
-const HARD = draw(hardTexts, IS_SOAK ? 10_000 : 600);
+const HARD = await draw(hardTexts, IS_SOAK ? 10_000 : 600);
 
 function convert(source: string): string {
   return shownOf(write(fromCommonMark(source)));
@@ -40,8 +40,8 @@ test("signs between digits stay", () => {
   expectIntact(["2*3*4"], HARD.slice(0, 200), convert);
 });
 
-test("plainly formatted texts are formatted", () => {
-  const trials = draw(plainTexts, 200).map((text) => trialOf(text));
+test("plainly formatted texts are formatted", async () => {
+  const trials = (await draw(plainTexts, 200)).map((text) => trialOf(text));
   expectFormatted(trials);
   expectAllArrive(trials);
 });
@@ -81,8 +81,8 @@ test("the judge ends a table at a list, and nowhere else", () => {
   expect(judge("\nc\n7) d", "c\n7. d")).toThrow("lost");
 });
 
-test("the judge lets every text stay as it is, but not all of them", () => {
-  const trials = draw(plainTexts, 100).map((text) => trialOf(text, text));
+test("the judge lets every text stay as it is, but not all of them", async () => {
+  const trials = (await draw(plainTexts, 100)).map((text) => trialOf(text, text));
   expectAllArrive([trialOf("**a** &lt; b", "**a** &lt; b")]);
   expectAllArrive(trials);
   expect(() => expectFormatted(trials)).toThrow("stayed text");

@@ -1,5 +1,5 @@
 // Generated HTML, as web pages, word processors and spreadsheets put it on the clipboard.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { grids, phrase, some, word } from "./phrases.ts";
 
 export interface Pasted {

@@ -1,5 +1,5 @@
 // Generated Markdown, as people and assistants write it.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { grids, numbers, phrase, some, word } from "./phrases.ts";
 
 type Texts = fc.Arbitrary<string>;

@@ -19,8 +19,8 @@ import { shownOf, shownOfCard } from "./shown.ts";
 import { expectAllArrive, expectFormatted, expectIntact, type Trial } from "./verdict.ts";
 
 const NAMES: MattermostNames = { person: () => undefined, channel: () => undefined };
-const HARD = draw(hardTexts, IS_SOAK ? 10_000 : 400);
-const PLAIN = draw(plainTexts, 100);
+const HARD = await draw(hardTexts, IS_SOAK ? 10_000 : 400);
+const PLAIN = await draw(plainTexts, 100);
 const REAL = realTexts();
 
 const ROUTES: Record<string, (text: string) => string> = {

@@ -1,5 +1,5 @@
 // What people write, and mean to the letter.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SEED } from "../harness/soak.ts";
 
 export const WORDS: readonly string[] = [
@@ -88,6 +88,6 @@ export function grids<T>(cell: fc.Arbitrary<T>, columnsMin: number): fc.Arbitrar
 }
 
 /** The same cases in every run. The soak draws new ones. */
-export function draw<T>(cases: fc.Arbitrary<T>, count: number): T[] {
+export function draw<T>(cases: fc.Arbitrary<T>, count: number): Promise<T[]> {
   return fc.sample(cases, { seed: SEED, numRuns: count });
 }

@@ -3,7 +3,7 @@
 import { fromCommonMark } from "@parley/protocol/commonmark";
 import { write } from "@parley/protocol/text";
 import { Draft, NO_NAMES, partsOfMrkdwn } from "@parley/slack";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { IS_SOAK } from "../harness/soak.ts";
 import { draw, some, word } from "./phrases.ts";
@@ -38,7 +38,7 @@ const literal: Texts = fc.oneof(
   listOf(oneOf("~$5|~€10|~20"), "-|–|/| to "),
   oneOf("长*宽*高|总价=单价*数量*折扣"),
 );
-const LITERALS = draw(
+const LITERALS = await draw(
   some(fc.oneof(literal, literal, word), 3).map((parts) => `see ${parts.join(" and ")}`),
   IS_SOAK ? 20_000 : 1_500,
 );

@@ -2,7 +2,7 @@
 import { NO_NAMES } from "@parley/slack";
 import type { Fields } from "@parley/slack/values";
 import type { RichTextElement } from "@slack/web-api";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { contentOf, sourceOf } from "../../apps/server/src/features/apps/slack/content.ts";
 import type { SlackReferences } from "../../packages/import/src/slack/references.ts";
@@ -115,9 +115,9 @@ function styleOf(name: string): Fields {
 describe.for([
   { name: "mrkdwn", generate: mrkdwn },
   { name: "rich text", generate: richText },
-])("$name", ({ generate }) => {
-  const hard = draw(generate(phrase), IS_SOAK ? 5_000 : 200);
-  const plain = draw(generate(word), 60);
+])("$name", async ({ generate }) => {
+  const hard = await draw(generate(phrase), IS_SOAK ? 5_000 : 200);
+  const plain = await draw(generate(word), 60);
 
   describe.for(Object.entries(ROUTES))("%s", ([, convert]) => {
     function trialOf({ form, pieces }: Known<Fields>): Trial {
@@ -152,6 +152,7 @@ const ELEMENTS: Record<RichTextElement["type"] | "list_record", [Fields, ...stri
   canvas_message_unfurl: [[{ root_message_channel: "C1", root_message_ts: "1.2" }, "canvas"]],
   canvas_user_mention: [[{ user_id: "U1" }, "@U1"]],
   channel: [[{ channel_id: "C1" }, "#C1"]],
+  citation: [[{ ...LINKED, index: 1, details: { citation_type: "web" } }, "Fix login"]],
   color: [[{ value: "#F405B3" }, "#F405B3"]],
   date: [
     [
@@ -160,9 +161,15 @@ const ELEMENTS: Record<RichTextElement["type"] | "list_record", [Fields, ...stri
     ],
   ],
   emoji: [[{ name: "partyparrot" }, ":partyparrot:"]],
+  file: [
+    [{ file_id: "F1", ...LINKED }, "Fix login"],
+    [{ file_id: "F1" }, "F1"],
+  ],
   link: [[LINKED, "Fix login"]],
   list_record: [[{ file_id: "F1", url: ADDRESS }, ADDRESS]],
   message_mention: [[{ channel_id: "C1", message_ts: "1.2", url: ADDRESS }, ADDRESS]],
+  salesforce_data_field: [[{ salesforce_record_id: "R1", salesforce_field_label: "Stage" }, "R1"]],
+  tag: [[{ text: "Urgent", color: "red" }, "Urgent"]],
   team: [[{ team_id: "T1" }, "T1"]],
   text: [[{ text: "words" }, "words"]],
   user: [[{ user_id: "U1" }, "@U1"]],

@@ -3,7 +3,7 @@ import { Importer } from "@parley/import";
 import { readMattermost } from "@parley/import/mattermost";
 import { readSlack } from "@parley/import/slack";
 import { LIMITS, SINCE_0_4_0 } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   channel,
@@ -206,7 +206,7 @@ test("with any value in any field, the rest arrives, and a second run adds nothi
   const changes = fc.array(fc.tuple(fc.nat(140), fc.oneof(odd, fc.jsonValue({ maxDepth: 2 }))), {
     minLength: 6,
   });
-  const property = fc.asyncProperty(changes, async (pairs) => {
+  const property = fc.property(changes, async (pairs) => {
     const values = new Map(pairs);
     let count = 0;
     const changed = lines.map((one) =>

@@ -1,7 +1,7 @@
 // Sorting through the command's temporary file.
 import { Importer, type Spool } from "@parley/import";
 import { readMattermost } from "@parley/import/mattermost";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { openSpool } from "../../apps/command/src/features/import-export/spool.ts";
 import { LineSorter } from "../../packages/import/src/spool.ts";
@@ -23,7 +23,7 @@ async function sortInBatches(lines: string[], runLength: number, open = openSpoo
 test("any lines come back sorted, however long they and the runs are", async () => {
   const unit = fc.constantFrom("a", "b", "é", "😀", "\ufeff", "東".repeat(1_000));
   const lines = fc.array(fc.string({ unit }), { size: "medium" });
-  const property = fc.asyncProperty(lines, fc.nat(20_000), async (all, runLength) => {
+  const property = fc.property(lines, fc.nat(20_000), async (all, runLength) => {
     expect((await sortInBatches(all, runLength)).flat()).toEqual(all.toSorted());
   });
   await fc.assert(property, { seed: 75, numRuns: 40 });

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { findCredentials } from "./credentials.ts";
 
@@ -43,5 +43,5 @@ test("a secret is the rest of its line", async () => {
   const isKept = async (secret: string) =>
     (await read(`aws_secret_access_key = ${secret}`)) === secret;
   const secrets = fc.stringMatching(/^[!-~]{1,20}$/).filter((one) => !/^(["'`]).*\1$/.test(one));
-  await fc.assert(fc.asyncProperty(secrets, isKept), { seed: 1, numRuns: 100 });
+  await fc.assert(fc.property(secrets, isKept), { seed: 1, numRuns: 100 });
 });

@@ -1,6 +1,6 @@
 // What a node's mirror may refuse by itself.
 import { type Command, Command as CommandCodec } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { checkCommand } from "../src/machine/commands.ts";
 import { ChatMachine } from "../src/machine/machine.ts";
@@ -43,9 +43,9 @@ test("an ended sign-in and a deleted account are refused for good", () => {
   expect(refusal(world, world.sendOf(bob, roomId, "x"))).toBe("UNAUTHENTICATED");
 });
 
-test("a mirror that is behind never refuses what apply accepts, over random logs", () => {
+test("a mirror that is behind never refuses what apply accepts, over random logs", async () => {
   let accepted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryLog, fc.nat(), (commands, at) => {
       const machine = ChatMachine.open(emptyChat());
       const mirror = new AccessCache();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ChatMachine } from "../src/machine/machine.ts";
 import { arbitraryLog, asEntries } from "./arbitrary-log.ts";
@@ -37,7 +37,7 @@ const TIMES_MIN = 5;
 
 test("the random logs reach every kind of outcome (or properties over them say little)", {
   timeout: 900_000,
-}, () => {
+}, async () => {
   const kinds = [
     ...Object.keys(IN_TABLES),
     "ok",
@@ -75,7 +75,7 @@ test("the random logs reach every kind of outcome (or properties over them say l
   const add = (kind: string) => seen.set(kind, (seen.get(kind) ?? 0) + 1);
   const missing = () => kinds.filter((kind) => (seen.get(kind) ?? 0) < TIMES_MIN);
   for (let seed = 1; missing().length > 0 && seed <= SEEDS_MAX; seed += 1) {
-    for (const commands of fc.sample(arbitraryLog, { numRuns: LOGS_AT_ONCE, seed })) {
+    for (const commands of await fc.sample(arbitraryLog, { numRuns: LOGS_AT_ONCE, seed })) {
       const db = emptyChat();
       const machine = ChatMachine.open(db);
       const { entries } = machine.apply(asEntries(commands));

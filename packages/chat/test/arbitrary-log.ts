@@ -1,6 +1,6 @@
 // Random logs for property tests: a prologue, then random commands, stories and garbage.
 import { Command, messageOf, SendCommand } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Op } from "../src/framework/operation.ts";
 import {
   raiseStateVersionCommand,

@@ -5,7 +5,7 @@ import {
   type FollowedThread,
   type Message,
 } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { unreadAtSignIn } from "../src/features/messages/unread.ts";
 import type { AppliedEntry } from "../src/machine/entries.ts";
@@ -312,9 +312,9 @@ function changedProfiles(entries: readonly AppliedEntry[]): Map<number, unknown>
   return everybody.profiles;
 }
 
-test("P5: a cache caught up from any revision, in pages of any size, equals one kept live", () => {
+test("P5: a cache caught up from any revision, in pages of any size, equals one kept live", async () => {
   const sizes = fc.constantFrom(1, 60, 500, 1_000_000);
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryLog, fc.nat(), sizes, (commands, at, bytesMax) => {
       const db = emptyChat();
       const machine = ChatMachine.open(db);

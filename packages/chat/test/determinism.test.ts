@@ -1,6 +1,6 @@
 // The same log gives the same tables on every node, whatever it holds and however it is cut.
 import type { DatabaseSync } from "node:sqlite";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { SUBSCRIBED } from "../src/features/notifications/push.ts";
 import { commandOf } from "../src/machine/commands.ts";
@@ -47,8 +47,8 @@ function mirrored(accessCache: AccessCache, ids: number): unknown {
   return known;
 }
 
-test("P3, P5: replay equality: outcomes, events, tables and hash do not depend on the batching", () => {
-  fc.assert(
+test("P3, P5: replay equality: outcomes, events, tables and hash do not depend on the batching", async () => {
+  await fc.assert(
     fc.property(arbitraryLog, arbitraryCuts, arbitraryCuts, (commands, cutsA, cutsB) => {
       const log = asEntries(commands);
       const [a, b] = [fresh(), fresh()];
@@ -63,14 +63,14 @@ test("P3, P5: replay equality: outcomes, events, tables and hash do not depend o
   );
 });
 
-test("usernames may change hands within one transaction", () => {
+test("usernames may change hands within one transaction", async () => {
   const names = ["bob", "cy", "dee", "eve"];
   const step = fc.record({
     action: fc.constantFrom("rename", "rename", "rename", "remove"),
     person: fc.nat(2),
     username: fc.constantFrom(...names),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 8 }), (steps) => {
       const world = new World();
       world.upgrade();
@@ -96,8 +96,8 @@ test("usernames may change hands within one transaction", () => {
   );
 });
 
-test("reopening in the middle of a log changes nothing", () => {
-  fc.assert(
+test("reopening in the middle of a log changes nothing", async () => {
+  await fc.assert(
     fc.property(arbitraryLog, arbitraryCuts, fc.nat(), (commands, cuts, at) => {
       const batches = cut(asEntries(commands), cuts);
       const [a, b] = [fresh(), fresh()];
@@ -114,8 +114,8 @@ test("reopening in the middle of a log changes nothing", () => {
   );
 });
 
-test("the access cache follows the changes to where a snapshot leads", () => {
-  fc.assert(
+test("the access cache follows the changes to where a snapshot leads", async () => {
+  await fc.assert(
     fc.property(arbitraryLog, arbitraryCuts, (commands, cuts) => {
       const { machine } = fresh();
       const following = new AccessCache();
@@ -132,8 +132,8 @@ test("the access cache follows the changes to where a snapshot leads", () => {
   );
 });
 
-test("the recomputed hash notices a changed row", () => {
-  const [commands] = fc.sample(arbitraryLog, { numRuns: 1, seed: 7 });
+test("the recomputed hash notices a changed row", async () => {
+  const [commands] = await fc.sample(arbitraryLog, { numRuns: 1, seed: 7 });
   const { db, machine } = fresh();
   applyAll(machine, [asEntries(commands ?? [])]);
   expect(machine.recomputeHash()).toBe(machine.stateHash(0)?.hash);
@@ -159,10 +159,10 @@ test("the recomputed hash covers each message once, however far apart they are",
   expect(() => machine.recomputeHash()).toThrow(/too large/);
 });
 
-test("the state hash is kept for round indices, the newest 64 of them, and is the same later", () => {
+test("the state hash is kept for round indices, the newest 64 of them, and is the same later", async () => {
   const { db, machine } = fresh();
   const empty = new Uint8Array(0);
-  const [commands] = fc.sample(arbitraryLog, { numRuns: 1, seed: 3 });
+  const [commands] = await fc.sample(arbitraryLog, { numRuns: 1, seed: 3 });
   const log = asEntries([
     ...(commands ?? []),
     ...Array.from({ length: 256 * 66 }, () => empty),

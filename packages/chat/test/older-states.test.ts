@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { Command } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { raiseStateVersionCommand, versionNeeded } from "../src/machine/commands.ts";
 import { ChatMachine } from "../src/machine/machine.ts";
@@ -40,7 +40,7 @@ function hashAfter(logs: readonly Uint8Array[][]): string {
 }
 
 /** The busiest of many random logs that this state version allows. */
-function logsOf(stateVersion: number): Uint8Array[][] {
+async function logsOf(stateVersion: number): Promise<Uint8Array[][]> {
   const raise = Command.encode(raiseStateVersionCommand(stateVersion)).finish();
   const isRaise = (bytes: Uint8Array) => {
     try {
@@ -49,8 +49,7 @@ function logsOf(stateVersion: number): Uint8Array[][] {
       return false;
     }
   };
-  return fc
-    .sample(arbitraryLog, { numRuns: LOGS_TRIED, seed: stateVersion })
+  return (await fc.sample(arbitraryLog, { numRuns: LOGS_TRIED, seed: stateVersion }))
     .map((commands) => {
       const log = commands
         .map((bytes) => (isRaise(bytes) ? raise : bytes))
@@ -75,7 +74,7 @@ function unpacked(log: string): Uint8Array[][] {
 if (process.env.PARLEY_RECORD === "1") {
   for (const version of versions) {
     if (recorded[version] !== undefined) continue;
-    const logs = logsOf(version);
+    const logs = await logsOf(version);
     recorded[version] = { hash: hashAfter(logs), log: packed(logs) };
   }
   writeFileSync(FILE, `${JSON.stringify(recorded, undefined, 2)}\n`);

@@ -1,7 +1,7 @@
 // The client ids in memory: they save statements, and change no answer.
 import { DatabaseSync, StatementSync } from "node:sqlite";
 import { Command } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ChatMachine } from "../src/machine/machine.ts";
 import { RECENT_IDS_MAX } from "../src/state/messages.ts";
@@ -68,7 +68,7 @@ test("P2, P3: ids that have left the memory are still known", () => {
   expect(send(idOf(1), idOf(2))).toBe("stored");
 });
 
-test("P2, P3: ids of any text and order are known after restarts, and in copies", () => {
+test("P2, P3: ids of any text and order are known after restarts, and in copies", async () => {
   const id = fc.constantFrom("a", "b", "é", "\uff21", "😀", idOf(1));
   const step = fc.tuple(id, fc.oneof(fc.constant(""), id), fc.nat(1), fc.nat(3));
   const property = fc.property(fc.array(step, { minLength: 20 }), (steps) => {
@@ -90,5 +90,5 @@ test("P2, P3: ids of any text and order are known after restarts, and in copies"
       if (fate <= 1) world.machine = ChatMachine.open(db);
     }
   });
-  fc.assert(property, { numRuns: 15 });
+  await fc.assert(property, { numRuns: 15 });
 });

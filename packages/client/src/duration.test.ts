@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { durationMs, UNIT_MS } from "./duration.ts";
 
@@ -18,9 +18,9 @@ test.each([
   for (const text of texts) expect(durationMs(text), text).toBe(ms);
 });
 
-test("parts add up, and no text gives anything but whole milliseconds", () => {
+test("parts add up, and no text gives anything but whole milliseconds", async () => {
   const part = fc.tuple(fc.nat(9_999), fc.constantFrom(...Object.entries(UNIT_MS)));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part, { minLength: 1, maxLength: 4 }), (parts) => {
       const text = parts.map(([count, [name]]) => `${count}${name}`).join(" ");
       expect(durationMs(text)).toBe(parts.reduce((sum, [count, [, ms]]) => sum + count * ms, 0));
@@ -28,7 +28,7 @@ test("parts add up, and no text gives anything but whole milliseconds", () => {
     { seed: 1 },
   );
   const unit = fc.constantFrom("1", "99999999", ".", " ", ",", "-", "a", "and", "m", "o", "s", "y");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit }), (text) => {
       const ms = durationMs(text) ?? 0;
       expect(Number.isInteger(ms) && ms >= 0).toBe(true);

@@ -1,5 +1,5 @@
 import { LIMITS, timeOfDay } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { localStamp, readReminder, readScheduledMessage, reminderOf } from "./when.ts";
 import { TIME_FORMS } from "./when-languages.ts";
@@ -204,7 +204,7 @@ describe.each(Object.entries(EXAMPLES))("in %s", (language, examples) => {
     expect(read(line, language)).toBe(expected);
   });
 
-  test("a further day in the text is never ignored", () => {
+  test("a further day in the text is never ignored", async () => {
     const date = fc.nat(365).map((days) => days * 86_400_000);
     const relative = new Intl.RelativeTimeFormat(language, { numeric: "auto" });
     const day = fc.oneof(
@@ -215,7 +215,7 @@ describe.each(Object.entries(EXAMPLES))("in %s", (language, examples) => {
         .map(([count, unit]) => relative.format(count, unit)),
     );
     const timed = lines.filter((line) => read(line, language).includes("|"));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...timed), day, (line, words) => {
         expect(read(`${line} xx ${words} yy`, language)).toMatch(/^asks: /);
       }),
@@ -223,7 +223,7 @@ describe.each(Object.entries(EXAMPLES))("in %s", (language, examples) => {
     );
   });
 
-  test("any words give a time that the servers take, or lose nothing", () => {
+  test("any words give a time that the servers take, or lose nothing", async () => {
     const known = fc.constantFrom(...lines.flatMap((line) => line.split(" ")));
     const word = fc.oneof(
       known,
@@ -232,7 +232,7 @@ describe.each(Object.entries(EXAMPLES))("in %s", (language, examples) => {
       fc.nat(99).map(String),
       fc.string({ unit: "binary" }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(word, { maxLength: 6 }), fc.constantFrom(" ", ""), (words, gap) => {
         const { when, text, unread } = readReminder(`${words.join(gap)} xx`, NOW_MS, language);
         expect(text).toMatch(/xx$/);

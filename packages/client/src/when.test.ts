@@ -1,5 +1,5 @@
 import { LIMITS } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { leadingWhen, reminderOf, type When, whenOf } from "./when.ts";
 
@@ -114,7 +114,7 @@ test.each([
   expect([shown(when), rest]).toEqual([time, words]);
 });
 
-test("any text gives a moment that the servers take, or a reason", () => {
+test("any text gives a moment that the servers take, or a reason", async () => {
   const parts = ["in", "at", "tomorrow", "mon", "9", ":", "30", "pm", "T", "z", "+", "-", " ", "h"];
   const dates = [
     "2027-10-31",
@@ -127,7 +127,7 @@ test("any text gives a moment that the servers take, or a reason", () => {
     "may ",
   ];
   const words = fc.array(fc.oneof(fc.constantFrom(...parts, ...dates), fc.string()));
-  fc.assert(
+  await fc.assert(
     fc.property(words, (all) => {
       const { when } = reminderOf(all.join(""), NOW_MS);
       if (when.kind !== "at") return true;

@@ -1,5 +1,5 @@
 import { type Entry, NO_BYTES } from "@parley/raft";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LogPosition, TermStart } from "./ports.ts";
 import { missingEntriesIn, TermStarts, withStartsOf } from "./term-starts.ts";
@@ -47,9 +47,9 @@ test("a log lacks nothing of less up-to-date ones", () => {
   expect(STARTS.missing(at(3, 4), [at(9, 2), at(3, 4)])).toBeUndefined();
 });
 
-test("after any writes, the starts give the term of every entry", () => {
+test("after any writes, the starts give the term of every entry", async () => {
   const write = fc.record({ dropped: fc.nat(4), lengths: fc.array(fc.nat(2), { maxLength: 3 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(write), (writes) => {
       let log: Entry[] = [];
       let known: readonly TermStart[] = [];

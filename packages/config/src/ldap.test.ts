@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { FilterParser } from "ldapts";
 import { expect, test } from "vitest";
 import { filterIn, ldapServers } from "./ldap.ts";
@@ -73,13 +73,13 @@ test("a filter may use a matching rule", () => {
   expect(filterIn(filter)).toBe(filter);
 });
 
-test("ldapts takes every filter that the settings accept", () => {
+test("ldapts takes every filter that the settings accept", async () => {
   const unit = fc.constantFrom(..."()&|!*=:\\ a", "(a=b)", "(&", "(!", "a=", ":=", ">=", "\\2a");
   const accepted = fc
     .string({ unit, maxLength: 8 })
     .map(filterIn)
     .filter((one) => one !== undefined);
-  fc.assert(fc.property(accepted, (filter) => void FilterParser.parseString(filter)));
+  await fc.assert(fc.property(accepted, (filter) => void FilterParser.parseString(filter)));
 });
 
 test.each([

@@ -1,5 +1,5 @@
 // Names keep their spelling, and a likely slip gets a warning, but never stops a start.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { readClaims } from "../../../apps/server/src/features/identity/single-sign-on/claims.ts";
 import type { SignOnConfig } from "./company.ts";
@@ -135,7 +135,7 @@ test.for([
   expect(load(text).warnings).toEqual([]);
 });
 
-test("any text for guest_groups is refused with its line, or keeps the groups that YAML reads", () => {
+test("any text for guest_groups is refused with its line, or keeps the groups that YAML reads", async () => {
   const pieces = [...",;\\\"'[]{}-#:= ", "\n    ", "a", "007", "cn=", "dc=", "~", "&x ", "*x"];
   const written = fc
     .array(fc.constantFrom(...pieces), { maxLength: 12 })
@@ -153,5 +153,5 @@ test("any text for guest_groups is refused with its line, or keeps the groups th
     const admins = groupsOf("admin_groups", text);
     expect(groupsOf("guest_groups", text).slice(0, admins.length)).toEqual(admins);
   };
-  fc.assert(fc.property(written, check), { numRuns: 500 });
+  await fc.assert(fc.property(written, check), { numRuns: 500 });
 });

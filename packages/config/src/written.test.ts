@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as v from "valibot";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { loadConfig, parseConfig } from "./load.ts";
@@ -118,17 +118,17 @@ test.each([
   expect(() => load(CLEAN.replace(plain, written))).toThrow(expected);
 });
 
-test("a size is what it says, or refused", () => {
+test("a size is what it says, or refused", async () => {
   const size = bytes(0, 2 ** 50);
   const units = { "": 1, B: 1, kB: 1e3, MB: 1e6, KiB: 1024, M: 1024 ** 2, GiB: 1024 ** 3 };
   const unit = fc.constantFrom(...Object.entries(units));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(1_000_000), unit, (count, [name, factor]) => {
       expect(v.parse(size, `${count}${name}`)).toBe(count * factor);
     }),
     { seed: 1 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.anything(), (value) => {
       const { success, output } = v.safeParse(size, value);
       if (success) expect(output).toBeGreaterThanOrEqual(0);

@@ -1,6 +1,6 @@
 import { Member, MemberRole, messageOf, RolloutReport } from "@parley/protocol";
 import { hasChat, votes } from "@parley/protocol/health";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type ClusterStatus, leaderObstacle, RestartTurns } from "./turns.ts";
 

@@ -23,7 +23,7 @@ import {
   TypingReport,
 } from "@parley/protocol";
 import { MemoryChatDisk, MemoryLogDisk, MemoryLogStore } from "@parley/store/memory";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { LocalCluster } from "./local-cluster.ts";
 
@@ -306,17 +306,14 @@ const part = fc.oneof(
 test("no frame of a greeted peer stops the node, or makes its status unreadable", async () => {
   await termOneIsOver();
   await fc.assert(
-    fc.asyncProperty(
-      fc.array(fc.array(part, { maxLength: 4 }), { maxLength: 6 }),
-      async (frames) => {
-        const peer = await greeted();
-        for (const parts of frames) peer.send(Buffer.concat(parts));
-        // The node has handled them when it has ended the link for this.
-        peer.send(new Uint8Array(8).fill(0xff));
-        await until(() => peer.hasEnded);
-        expect(cluster.fatal).toEqual([]);
-      },
-    ),
+    fc.property(fc.array(fc.array(part, { maxLength: 4 }), { maxLength: 6 }), async (frames) => {
+      const peer = await greeted();
+      for (const parts of frames) peer.send(Buffer.concat(parts));
+      // The node has handled them when it has ended the link for this.
+      peer.send(new Uint8Array(8).fill(0xff));
+      await until(() => peer.hasEnded);
+      expect(cluster.fatal).toEqual([]);
+    }),
     { numRuns: 150 },
   );
   const status = cluster.nodes.get(1)?.replica?.status() as StatusResponse;

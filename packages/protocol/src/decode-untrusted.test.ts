@@ -13,7 +13,7 @@ import {
   Request,
   SendRequest,
 } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 const NONE = new Uint8Array(0);
@@ -111,8 +111,8 @@ test("P11: what is no message is MALFORMED, whatever it is", () => {
   }
 });
 
-test("P11: no bytes make it throw anything else", () => {
-  fc.assert(
+test("P11: no bytes make it throw anything else", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(40), (bytes, partsMax) => {
       for (const codec of [ClientFrame, PeerFrame, DeleteRequest]) {
         try {

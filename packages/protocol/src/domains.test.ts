@@ -1,5 +1,5 @@
 import { domainToASCII } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { domainKey, emailKey } from "./domains.ts";
 
@@ -31,12 +31,12 @@ test("two letters are the same only where they are for browsers", () => {
   for (const [key, all] of pairs) expect(all.map((one) => domainToASCII(one))).toEqual([key, key]);
 });
 
-test("any text has a key, which is its own key", () => {
+test("any text has a key, which is its own key", async () => {
   const property = fc.property(
     fc.string({ unit: "binary", maxLength: 300, size: "max" }),
     (text) => {
       expect(domainKey(domainKey(text))).toBe(domainKey(text));
     },
   );
-  fc.assert(property);
+  await fc.assert(property);
 });

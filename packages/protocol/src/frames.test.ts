@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { FrameReader, framed } from "./wire.ts";
 
@@ -16,21 +16,21 @@ function read(bytes: Uint8Array, sizes: number[]) {
   return { frames, isRefused: false };
 }
 
-test("frames come out as they went in, however the bytes are cut", () => {
+test("frames come out as they went in, however the bytes are cut", async () => {
   const some = fc.array(fc.uint8Array({ maxLength: BYTES_MAX, size: "max" }));
   const property = fc.property(some, cuts, (frames, sizes) => {
     expect(read(Buffer.concat(frames.map(framed)), sizes)).toEqual({ frames, isRefused: false });
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
-test("any bytes mean the same in pieces as in one", () => {
+test("any bytes mean the same in pieces as in one", async () => {
   const noise = fc.array(fc.constantFrom(0, 0, 0, 0, 0, 1, 3, 255), { size: "medium" });
   const property = fc.property(noise, cuts, (values, sizes) => {
     const bytes = Uint8Array.from(values);
     expect(read(bytes, sizes)).toEqual(read(bytes, [bytes.length]));
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });
 
 test("P11: a frame that is too long is refused by its head alone", () => {

@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { withoutCameraData, withoutMetadata } from "./picture-metadata.ts";
 
@@ -86,10 +86,10 @@ test("an attachment without camera data is not changed", () => {
   expect(text(withoutMetadata(bytes(diagram)))).toBe(png(PIXELS));
 });
 
-test("a damaged picture is never an error, and hardly grows", () => {
+test("a damaged picture is never an error, and hardly grows", async () => {
   const photos = fc.constantFrom(...Object.values(PHOTOS).map(([photo]) => photo));
   const flips = fc.array(fc.tuple(fc.nat(400), fc.oneof(fc.nat(255), fc.constant(255))));
-  fc.assert(
+  await fc.assert(
     fc.property(photos, flips, fc.nat(400), (photo, changes, length) => {
       const damaged = bytes(photo).slice(0, length);
       for (const [at, byte] of changes) damaged[at] = byte;

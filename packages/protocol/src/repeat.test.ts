@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Repeat } from "./generated/messages.ts";
 import { messageOf } from "./message-of.ts";
@@ -54,9 +54,9 @@ test.for<[string, Partial<Repeat>, string]>([
   expect(before.map((atMs) => followingOccurrence(repeat, atMs, atMs))).toEqual(times.slice(1));
 });
 
-test("around each zone's change of the clocks, the times are those of Temporal", () => {
+test("around each zone's change of the clocks, the times are those of Temporal", async () => {
   const { Instant } = Reflect.get(globalThis, "Temporal");
-  const minutes = fc.sample(fc.nat(1_439), { seed: 1, numRuns: 2 });
+  const minutes = await fc.sample(fc.nat(1_439), { seed: 1, numRuns: 2 });
   for (const timeZone of Intl.supportedValuesOf("timeZone")) {
     for (const start of ["2025-01-01T00:00Z", "2025-07-01T00:00Z"]) {
       const zoned = Instant.from(start).toZonedDateTimeISO(timeZone);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseTurnUrl } from "./turn-url.ts";
 
@@ -11,9 +11,9 @@ test.each([
   expect(parseTurnUrl(url)).toEqual({ host, port, transport });
 });
 
-test("whatever is accepted has a bare host and a usable port", () => {
+test("whatever is accepted has a bare host and a usable port", async () => {
   const piece = fc.constantFrom("a", "[::1]", ":0", ":80", ":65536", "?transport=tcp", "/", "@");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.oneof(piece, piece, fc.string()), { maxLength: 3 }), (pieces) => {
       const found = parseTurnUrl(`turn:${pieces.join("")}`);
       return !found || (/^[\w.:-]+$/.test(found.host) && found.port > 0 && found.port < 65_536);

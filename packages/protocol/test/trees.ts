@@ -1,5 +1,5 @@
 // Trees of messages for tests: short ways to write one, and random ones.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type MessageText, type Numbering, parse, type Syntax, textIn } from "../src/text/index.ts";
 
 const element =

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   CONF_CHANGE_CONTEXT_MAX,
@@ -26,8 +26,8 @@ const change: fc.Arbitrary<ConfChange> = fc.oneof(
 );
 
 describe("the encoding of configuration changes", () => {
-  it("comes back as it was", () => {
-    fc.assert(
+  it("comes back as it was", async () => {
+    await fc.assert(
       fc.property(change, (original) => {
         expect(decodeConfChange(encodeConfChange(original))).toEqual({
           ok: true,
@@ -47,8 +47,8 @@ describe("the encoding of configuration changes", () => {
     expect(encodeConfChange(leave)).toHaveLength(0);
   });
 
-  it("is decoded or refused, whatever the bytes are", () => {
-    fc.assert(
+  it("is decoded or refused, whatever the bytes are", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         const decoded = decodeConfChange(bytes);
         if (!decoded.ok) expect(decoded.detail).not.toBe("");
@@ -56,8 +56,8 @@ describe("the encoding of configuration changes", () => {
     );
   });
 
-  it("is refused if a byte is missing, added, or makes no sense", () => {
-    fc.assert(
+  it("is refused if a byte is missing, added, or makes no sense", async () => {
+    await fc.assert(
       fc.property(change, (original) => {
         const bytes = encodeConfChange(original);
         if (bytes.length === 0) return;

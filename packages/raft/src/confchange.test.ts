@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { nextConfig, restoredConfig } from "./confchange.ts";
 import { parseChanges } from "./confchange-text.ts";
@@ -134,8 +134,8 @@ describe("any chain of changes", () => {
     transition: fc.constantFrom<ConfChangeTransition>("auto", "joint-implicit", "joint-explicit"),
   });
 
-  it("never lets two disjoint sets of members decide before and after", () => {
-    fc.assert(
+  it("never lets two disjoint sets of members decide before and after", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 10 }), (steps) => {
         const tracker = trackerOf({ voters: [1, 2, 3] });
         for (const { text, transition } of steps) {
@@ -153,8 +153,8 @@ describe("any chain of changes", () => {
     );
   });
 
-  it("has a progress for each member and nobody else, in order", () => {
-    fc.assert(
+  it("has a progress for each member and nobody else, in order", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 10 }), (steps) => {
         const tracker = trackerOf({ voters: [1, 2, 3] });
         for (const { text, transition } of steps) apply(tracker, change(text, transition));

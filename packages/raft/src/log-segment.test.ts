@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { entrySize, makeEntry } from "./entry.ts";
 import { InvariantViolation } from "./invariant.ts";
@@ -47,13 +47,13 @@ describe("LogSegment", () => {
     expect(segment.slice(3, 3, 0)).toEqual([]);
   });
 
-  it("does what an array does, whatever the order of appends, truncations and drops", () => {
+  it("does what an array does, whatever the order of appends, truncations and drops", async () => {
     const operation = fc.oneof(
       fc.record({ kind: fc.constant("append" as const), n: fc.nat(100) }),
       fc.record({ kind: fc.constant("truncate" as const), n: fc.nat(40) }),
       fc.record({ kind: fc.constant("drop" as const), n: fc.nat(120) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 40 }), (operations) => {
         const segment = new LogSegment(1);
         let model: Entry[] = [];

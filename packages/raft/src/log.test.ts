@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MemoryStorage } from "../scenarios/memory-storage.ts";
 import { entriesSize, makeEntry } from "./entry.ts";
@@ -69,8 +69,8 @@ describe("appending (5.3)", () => {
     expect(log.committed).toBe(3);
   });
 
-  it("leads to the leader's log from any other, one matching position at a time", () => {
-    fc.assert(
+  it("leads to the leader's log from any other, one matching position at a time", async () => {
+    await fc.assert(
       fc.property(terms, terms, fc.nat(12), (leader, follower, stored) => {
         const log = logOf(follower, Math.min(stored, follower.length));
         for (let prev = leader.length; prev >= 0; prev--) {
@@ -96,8 +96,8 @@ describe("finding where logs meet (end of 5.3)", () => {
     expect(log.findConflictByTerm(9, 5)).toEqual({ index: 9, term: 0 });
   });
 
-  it("never skips an entry that matches", () => {
-    fc.assert(
+  it("never skips an entry that matches", async () => {
+    await fc.assert(
       fc.property(terms, terms, (ours, theirs) => {
         const log = logOf(ours);
         const last = Math.min(ours.length, theirs.length);
@@ -119,8 +119,8 @@ describe("terms and slices", () => {
     expect(log.slice(3, 5, NO_LIMIT)).toEqual(run(3, 3, 4));
   });
 
-  it("are cut by size anywhere, after at least one entry", () => {
-    fc.assert(
+  it("are cut by size anywhere, after at least one entry", async () => {
+    await fc.assert(
       fc.property(fc.nat(6), fc.integer({ min: 1, max: 6 }), fc.nat(60), (stored, lo, maxSize) => {
         const all = run(1, 1, 1, 1, 1, 1, 1);
         const slice = logOf([1, 1, 1, 1, 1, 1], stored).slice(lo, 7, maxSize);

@@ -1,5 +1,5 @@
 /** Log replication: paper, 5.3. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { makeEntry } from "../src/entry.ts";
 import { InvariantViolation, makeMessage } from "../src/index.ts";
@@ -138,8 +138,8 @@ describe("figure 7", () => {
 });
 
 describe("messages", () => {
-  it("may come late, doubled and in any order", () => {
-    fc.assert(
+  it("may come late, doubled and in any order", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.record({ at: fc.nat(50), again: fc.boolean() }), { maxLength: 80 }),
         (deliveries) => {

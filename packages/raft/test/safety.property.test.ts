@@ -3,7 +3,7 @@
  * crashes, elections, transfers, reads, membership changes and compaction. `World` checks the
  * invariants after every step. Finally the faults stop, and the cluster must make progress.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { ConfChange, ConfChangeSingle, ConfChangeTransition } from "../src/index.ts";
 import type { WorldMember } from "./world.ts";
@@ -168,8 +168,8 @@ function recover(world: World): void {
 }
 
 describe("any schedule", () => {
-  it("keeps the paper's properties, and the cluster gets on when the faults stop", () => {
-    fc.assert(
+  it("keeps the paper's properties, and the cluster gets on when the faults stop", async () => {
+    await fc.assert(
       fc.property(config, fc.array(step, { maxLength: 600, size: "max" }), (options, steps) => {
         const random = generator();
         const world = new World({

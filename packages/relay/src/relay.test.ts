@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { assert, beforeEach, describe, expect, test } from "vitest";
 import { ALLOCATIONS_MAX, Allocations, PARTICIPANT_ALLOCATIONS_MAX } from "./allocations.ts";
 import { issueCredential, TEST_CALL } from "./credentials.ts";
@@ -308,7 +308,7 @@ describe("P11", () => {
   });
 });
 
-test("no packet throws, multiplies, or reaches another call", () => {
+test("no packet throws, multiplies, or reaches another call", async () => {
   const value = fc
     .constantFrom(0, 1, 3, 4, 8, 20)
     .chain((length) => fc.uint8Array({ minLength: length, maxLength: length }))
@@ -339,6 +339,6 @@ test("no packet throws, multiplies, or reaches another call", () => {
       assert(sent.length <= 1 && sent.every(decode) && outsider.inbox.length === 0);
     }
   });
-  fc.assert(property, { numRuns: 100 });
+  await fc.assert(property, { numRuns: 100 });
   expect(results).toEqual(new Set(["relayed", "answered", "undeliverable", "invalid"]));
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { assert, describe, expect, test } from "vitest";
 import {
   Attribute,
@@ -107,12 +107,12 @@ test("no bit of a signed message can change, and nothing can be appended", () =>
   expect(message(longer).attributes.has(Attribute.lifetime)).toBe(false);
 });
 
-test("a stream gives the same packets, however it is cut", () => {
+test("a stream gives the same packets, however it is cut", async () => {
   const packet = fc.oneof(
     bytes.map((data) => encodeChannelData(0x4001, data)),
     bytes.map((data) => encodeMessage(Method.send, ID, [[Attribute.data, data]])),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(packet), fc.integer({ min: 1, max: 70 }), (packets, size) => {
       const stream = Buffer.concat(packets);
       const splitter = new PacketSplitter();

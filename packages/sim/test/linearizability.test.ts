@@ -149,9 +149,9 @@ const anyRegisterHistory = fc.integer({ min: 0, max: 6 }).chain((count) =>
     ),
 );
 
-test("the search agrees with an oracle that tries every order", () => {
+test("the search agrees with an oracle that tries every order", async () => {
   let good = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyRegisterHistory, (history) => {
       const expected = oracle(REGISTER, history);
       if (expected) good += 1;
@@ -248,7 +248,7 @@ describe("a room", () => {
     expect(roomVerdict(undefined, sends("a", 1, 1, 2), sends("b", 1, 3, 4))).toBe("contradiction");
   });
 
-  test("every history of an honest room is allowed, and a lost acknowledged message never is", () => {
+  test("every history of an honest room is allowed, and a lost acknowledged message never is", async () => {
     // Each operation takes effect at `effects[i]`; its call and return lie around it.
     const honest = fc.array(
       fc.record({
@@ -259,7 +259,7 @@ describe("a room", () => {
       }),
       { minLength: 1, maxLength: 60 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(honest, (plan) => {
         let list = "";
         const operations = plan.map(({ isSend, before, after, answered }, i) => {

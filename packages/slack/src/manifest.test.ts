@@ -1,5 +1,5 @@
 import { BotScope, ParleyError } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { readManifest } from "./manifest.ts";
@@ -72,7 +72,7 @@ test.each([
   expect(() => readManifest(text)).toThrow(sentence);
 });
 
-test("any value in any field gives a plan or a sentence", () => {
+test("any value in any field gives a plan or a sentence", async () => {
   const lines = YAML.split("\n");
   const property = fc.property(fc.nat(lines.length - 1), fc.json(), (at, value) => {
     try {
@@ -88,7 +88,7 @@ test("any value in any field gives a plan or a sentence", () => {
       expect(cause).toBeInstanceOf(ParleyError);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 test("a manifest survives a copy from a document or a chat", () => {

@@ -1,5 +1,5 @@
 import { ParleyError, ViewContent } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { NO_NAMES } from "./draft.ts";
 import { stateOf } from "./inputs.ts";
@@ -20,7 +20,7 @@ const block = fc.tuple(oneOf("section actions input"), element).map(([type, one]
   return { type, accessory: one, element: one, elements: [one, one] };
 });
 
-test("any view is converted and read back, or refused with a sentence", () => {
+test("any view is converted and read back, or refused with a sentence", async () => {
   const property = fc.property(fc.array(block, { maxLength: 4 }), fc.json(), (blocks, value) => {
     try {
       const view = cleanView({
@@ -35,5 +35,5 @@ test("any view is converted and read back, or refused with a sentence", () => {
       expect(cause).toBeInstanceOf(ParleyError);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });

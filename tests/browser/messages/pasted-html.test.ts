@@ -93,14 +93,17 @@ function judge(outcomes: readonly Outcome[]): void {
 }
 
 test("what is visible in a document arrives, with its numbers, rows and columns", async () => {
-  const outcomes = await pasteAll("ann", [...REPORTED, ...draw(documents, IS_SOAK ? 150 : 25)]);
+  const outcomes = await pasteAll("ann", [
+    ...REPORTED,
+    ...(await draw(documents, IS_SOAK ? 150 : 25)),
+  ]);
   const seen = outcomes.flatMap(({ pieces }) => pieces);
   expect(seen, "the markers that Chromium drew").toContainEqual(["12"]);
   judge(outcomes);
 });
 
 test("plainly formatted documents are formatted", async () => {
-  const outcomes = await pasteAll("bob", draw(plainDocuments, IS_SOAK ? 40 : 5));
+  const outcomes = await pasteAll("bob", await draw(plainDocuments, IS_SOAK ? 40 : 5));
   judge(outcomes);
   expectFormatted(outcomes);
   const kindsIn = (node: Syntax): string[] =>

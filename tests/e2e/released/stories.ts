@@ -23,7 +23,7 @@ export async function recordStories(release: Release): Promise<void> {
   const logs: string[][] = [];
   const hashes: string[] = [];
   for (const theme of Object.keys(THEMES)) {
-    const stories = sample(storiesAbout(theme), { seed: 1, numRuns: STORIES_TRIED });
+    const stories = await sample(storiesAbout(theme), { seed: 1, numRuns: STORIES_TRIED });
     const [longest] = stories.sort((x: Story, y: Story) => y.steps.length - x.steps.length);
     const { company } = await play(longest, stateVersion);
     // The leader's empty entries must stay, since ids are log indices.

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { filesFrom } from "./file-names.ts";
 import { typedFile, typedFolder } from "./typed-path.ts";
@@ -39,9 +39,9 @@ test("spaces and backslashes need no quotes where there is no doubt", () => {
   expect(filesFrom("~/pi")).toEqual(['"~/pic 1.txt"']);
 });
 
-test("any name survives both ways in which terminals insert it", () => {
+test("any name survives both ways in which terminals insert it", async () => {
   const name = fc.string({ unit: fc.constantFrom(..."a '\"\\~$ü’") }).map((one) => `/none/${one}`);
-  fc.assert(
+  await fc.assert(
     fc.property(name, (path) => {
       expect(typedFile(`${path.replace(/[^\w/]/g, "\\$&")} hi`)).toEqual([path, "hi"]);
       expect(typedFile(`'${path.replaceAll("'", "'\\''")}' hi`)).toEqual([path, "hi"]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseSpots } from "./kept-spots.ts";
 
@@ -11,11 +11,11 @@ test("spots come back as they were kept, without those that are broken", () => {
   expect([...parseSpots(JSON.stringify([...kept, ...broken]))]).toEqual(kept);
 });
 
-test("whatever the storage holds, a list gets numbers that it can go to", () => {
+test("whatever the storage holds, a list gets numbers that it can go to", async () => {
   const value = fc.oneof(fc.integer(), fc.jsonValue());
   const spot = fc.record({ seq: value, readSeq: value, offsetPx: value });
   const pairs = fc.array(fc.tuple(fc.string(), spot)).map((all) => JSON.stringify(all));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.string(), fc.json(), pairs), (text) => {
       for (const { seq, offsetPx = 0 } of parseSpots(text).values()) {
         expect(Number.isInteger(seq) && seq >= 0 && Number.isFinite(offsetPx)).toBe(true);

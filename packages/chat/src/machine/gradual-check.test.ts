@@ -1,6 +1,6 @@
 // The check in steps finds what the check in one transaction finds, while the chat goes on.
 import type { DatabaseSync } from "node:sqlite";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { arbitraryLog, asEntries } from "../../test/arbitrary-log.ts";
 import { deleteCommand, pinCommand, reactCommand, uploadCommand } from "../../test/commands.ts";
@@ -58,8 +58,8 @@ test("a file is whole although what was read changes between any two steps", () 
   expect(isWhole(world.db, change)).toBe(true);
 });
 
-test("a file is whole after any log that is applied meanwhile", () => {
-  fc.assert(
+test("a file is whole after any log that is applied meanwhile", async () => {
+  await fc.assert(
     fc.property(arbitraryLog, (commands) => {
       const db = emptyChat();
       const machine = ChatMachine.open(db);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { withForms } from "./forms.ts";
 import { findPhrases, lookupsOf, type Phrase } from "./phrases.ts";
@@ -69,7 +69,7 @@ test.for([
   expect(found.filter((text) => !isCandidate(phrase, text))).toEqual([]);
 });
 
-test("whatever matches is a candidate, for any words", () => {
+test("whatever matches is a candidate, for any words", async () => {
   const pieces =
     "haus|häus|haeus|rechn|ung|en|e|s|ü|ue|a|ing|y|ies|ção|ów|ée|'|-|ال|كتب|ة|و|書|く|いた|½";
   const piece = fc.constantFrom(...pieces.split("|"));
@@ -85,16 +85,16 @@ test("whatever matches is a candidate, for any words", () => {
     withOtherForms += 1;
     expect(isCandidate(phrase, text)).toBe(true);
   });
-  fc.assert(property, { numRuns: 3_000, seed: 1 });
+  await fc.assert(property, { numRuns: 3_000, seed: 1 });
   expect(withOtherForms).toBeGreaterThan(50);
 });
 
-test("no letters make a stemmer fail, and a word always finds itself", () => {
+test("no letters make a stemmer fail, and a word always finds itself", async () => {
   const letters = (all: string) => fc.string({ unit: fc.constantFrom(...all), minLength: 1 });
   const word = fc.oneof(letters("aeiouylcsnrqäł"), letters("البوفكستنيهةمءأ\u{1ee00}"));
   const property = fc.property(word, fc.string({ unit: "binary" }), (typed, more) => {
     const phrase = phraseOf(typed, "de,en,es,fr,pl,pt");
     expect(findPhrases(`${typed}${more} ${typed}`, [phrase])).toBeDefined();
   });
-  fc.assert(property, { numRuns: 2_000, seed: 1 });
+  await fc.assert(property, { numRuns: 2_000, seed: 1 });
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { findPhrases, lookupsOf } from "./phrases.ts";
 import { find, invert, type Lookup, lookupOf, without } from "./postings.ts";
@@ -17,7 +17,7 @@ function indexOf(texts: readonly string[]) {
 const textOf = (units: string[], minLength: number, maxLength: number) =>
   fc.string({ unit: fc.constantFrom(...units), minLength, maxLength, size: "max" });
 
-test("a term or a prefix gives exactly the ASCII texts that have it", () => {
+test("a term or a prefix gives exactly the ASCII texts that have it", async () => {
   const texts = fc.array(textOf([..."abAB1 _\0"], 0, 30));
   const property = fc.property(
     texts,
@@ -29,10 +29,10 @@ test("a term or a prefix gives exactly the ASCII texts that have it", () => {
       expect(indexOf(all)(lookupOf(term, isPrefix))).toEqual(new Set(due));
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });
 
-test("in any script, a text has all that is looked up for a phrase in it", () => {
+test("in any script, a text has all that is looked up for a phrase in it", async () => {
   const units = [..."aZя1é上海ก่하한ㅠー𠀀क  ,'’", "ж".repeat(20)];
   let matches = 0;
   const property = fc.property(textOf(units, 6, 12), fc.nat(5), fc.nat(5), (text, from, more) => {
@@ -50,11 +50,11 @@ test("in any script, a text has all that is looked up for a phrase in it", () =>
       expect(lookups.some((lookup) => index(lookup).size === 1)).toBe(true);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 2_000 });
+  await fc.assert(property, { seed: 1, numRuns: 2_000 });
   expect(matches).toBeGreaterThan(500);
 });
 
-test("without a text, buckets are as if it had never been there", () => {
+test("without a text, buckets are as if it had never been there", async () => {
   const texts = fc.array(textOf([..."ab1  "], 0, 30), { minLength: 1 });
   const property = fc.property(texts, fc.nat(), (all, any) => {
     const gone = any % all.length;
@@ -64,7 +64,7 @@ test("without a text, buckets are as if it had never been there", () => {
     const rest = bucketsOf(all).map((bucket) => without(bucket, gone));
     expect(rest.map(sorted)).toEqual(bucketsOf(all.with(gone, "")).map(sorted));
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
 test("no term is lost among more than the hash table has room for", () => {

@@ -1,5 +1,5 @@
 import { ParleyError } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseSearch, type Reading, type SearchQuery } from "./query.ts";
 
@@ -139,7 +139,7 @@ test("a line that is too long keeps its filters and its first words", () => {
   expect(found.phrases.map(({ words }) => words)).toEqual(Array(15).fill("a"));
 });
 
-test("any text gives a bounded query or a refusal, which comes only if it has no word", () => {
+test("any text gives a bounded query or a refusal, which comes only if it has no word", async () => {
   const pieces = [
     ...'"“”«»*@#:, \n\0\ud800-é東👍',
     "from:",
@@ -173,5 +173,5 @@ test("any text gives a bounded query or a refusal, which comes only if it has no
     if (!isLenient && !/on:|is:|-\p{L}|[“”«»]/u.test(typed))
       expect(parseSearch(typed, LENIENT).phrases).toEqual(phrases);
   };
-  fc.assert(fc.property(text, fc.boolean(), check), { numRuns: 2_000 });
+  await fc.assert(fc.property(text, fc.boolean(), check), { numRuns: 2_000 });
 });

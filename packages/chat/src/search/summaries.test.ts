@@ -1,7 +1,7 @@
 // Summaries make a search of a long history quick, and never change what it finds.
 import { type DatabaseSync, StatementSync } from "node:sqlite";
 import { messageOf, RoomVisibility, SearchRequest, SearchResponse } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { deleteCommand, editCommand } from "../../test/commands.ts";
 import { World } from "../../test/world.ts";
@@ -169,7 +169,7 @@ test("a stale index's summary is not believed", () => {
   expect([found(world, anna, "thimble"), isInFile(world, "needle")]).toEqual([["thimble"], false]);
 });
 
-test("the same as a naive scan finds, wherever the words stand in their blocks", () => {
+test("the same as a naive scan finds, wherever the words stand in their blocks", async () => {
   const WORDS = ["ant", "antler", "bee", "cow"];
   const message = fc.record({
     block: fc.oneof(fc.integer({ min: 1, max: 66 }), fc.constantFrom(31, 32, 33, 64)),
@@ -199,7 +199,7 @@ test("the same as a naive scan finds, wherever the words stand in their blocks",
       }
     }
   });
-  fc.assert(property, { numRuns: 5 });
+  await fc.assert(property, { numRuns: 5 });
 });
 
 test.for([

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { findPhrases } from "./phrases.ts";
 import { placesOf, wordsOf } from "./words.ts";
@@ -21,8 +21,8 @@ const texts = fc
   )
   .map((parts) => parts.join(""));
 
-test("a text has the same words however it is composed and in capitals", () => {
-  fc.assert(
+test("a text has the same words however it is composed and in capitals", async () => {
+  await fc.assert(
     fc.property(texts, fc.constantFrom("NFC", "NFD"), (text, form) => {
       expect(wordsOf(text.normalize(form))).toBe(wordsOf(text));
       // What they are made of already is left as it is.
@@ -34,8 +34,8 @@ test("a text has the same words however it is composed and in capitals", () => {
   }
 });
 
-test("each word of a text is found in it, there where it stands", () => {
-  fc.assert(
+test("each word of a text is found in it, there where it stands", async () => {
+  await fc.assert(
     fc.property(texts, (text) => {
       const words = wordsOf(text).split(/[ ']/).filter(Boolean);
       const places = placesOf(text);

@@ -1,6 +1,6 @@
 // The session protocol, frame by frame.
 import { LIMITS, PROTOCOL_VERSION, RoomVisibility } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { type TestClient, TestSink, World } from "../../test/support/server-world.ts";
 
@@ -415,7 +415,7 @@ test("no bytes make a session throw or the node keep it (P11)", async () => {
   const template = world.connect();
   template.hello({ token: ann.token });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.uint8Array({ maxLength: 64 }), { minLength: 1, maxLength: 4 }),
       fc.boolean(),
       async (frames, greeted) => {

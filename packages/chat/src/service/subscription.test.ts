@@ -1,7 +1,7 @@
 // P5, as a property: whatever is sent, joined, left and deleted, and whenever subscribers come, go
 // and resume, each of them gets every message once as new, and ends with what history shows.
 import { Event, LIMITS, type Message, RoomVisibility, ServerFrame } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type TestClient, TestSink, World } from "../../test/support/server-world.ts";
 import { DEFAULT_FAN_OUT_LIMITS, type FanOutLimits } from "./fan-out.ts";
@@ -199,7 +199,7 @@ describe("P5", () => {
     timeout: 300_000,
   }, async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(step, { minLength: 20, maxLength: 120 }),
         delays,
         limits,

@@ -1,5 +1,5 @@
 import { visibleOnly, withoutUnseen } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   cleanLine,
@@ -72,11 +72,11 @@ test.each(["葛\u{e0100}城", "র\u200d্যাব", "ᠠ\u180bᠨ", "ه\u200d
   },
 );
 
-test("cleaning keeps all that is visible, and cleaning again changes nothing", () => {
+test("cleaning keeps all that is visible, and cleaning again changes nothing", async () => {
   const unseen = "\u200b\u200c\u200d\u061c\u180b\u202e\ufe0e\ufe0f\u{e0067}\u{e0100}";
   const unit = fc.constantFrom(...unseen, ..."e1 \u0301\u20e3⚡❤🏴葛هاর্\u09bcᠠ");
   const seen = (text: string) => visibleOnly(text).normalize("NFC").trim();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit, maxLength: 12 }), (typed) => {
       const clean = cleanLine(LINES.topic, typed);
       expect(seen(clean)).toBe(seen(typed));

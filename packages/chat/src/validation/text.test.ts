@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { validateBody } from "../features/messages/messages.ts";
 import { matchesGlob } from "../state/paging.ts";
@@ -13,22 +13,22 @@ import {
   validateUsername,
 } from "./text.ts";
 
-test("UTF-8 is measured as it is encoded", () => {
+test("UTF-8 is measured as it is encoded", async () => {
   const encoder = new TextEncoder();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: "binary" }), (text) => {
       expect(utf8Length(text)).toBe(encoder.encode(text).length);
     }),
   );
 });
 
-test("usernames fold to one form, and folding again changes nothing", () => {
+test("usernames fold to one form, and folding again changes nothing", async () => {
   const forms = ["Ángel", "ÁNGEL", "a\u0301ngel", "ángel"];
   expect(new Set(forms.map(foldName)).size).toBe(1);
   expect(foldName("ΣΊΣΥΦΟΣ")).toBe(foldName("σίσυφος"));
   expect(foldName("Straße")).toBe("strasse");
   expect(foldName("ﬁsh")).toBe("fish");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: "grapheme" }), (text) => {
       const folded = foldName(text);
       expect(foldName(folded)).toBe(folded);
@@ -106,9 +106,9 @@ test("request ids are UUIDs of version 7, which tell their time", () => {
   }
 });
 
-test("globs match as the regular expression that they mean", () => {
+test("globs match as the regular expression that they mean", async () => {
   const piece = fc.constantFrom("a", "b", "*", "?", "[", "é", "👍");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 8 }), fc.array(piece, { maxLength: 8 }), (p, t) => {
       const source = p
         .map((c) => (c === "*" ? ".*" : c === "?" ? "." : c === "[" ? "\\[" : c))

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { UNKNOWN } from "../support/permission-fixture.ts";
 import type { Situations } from "../support/refusals.ts";
 import { accountId, choice, maybe, RARE, requestId, roomId, word } from "./fields.ts";

@@ -8,7 +8,7 @@ import {
   messageOf,
   ViewContent,
 } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { authorizationUrl } from "../support/oauth-client.ts";
 import { SECRET, UNKNOWN } from "../support/permission-fixture.ts";
 import { type Situations, withLimitsReached } from "../support/refusals.ts";

@@ -1,5 +1,5 @@
 import { LIMITS } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SECRET } from "../support/permission-fixture.ts";
 import type { Situations } from "../support/refusals.ts";
 import { flag, madeId, maybe, RARE, requestId, token, word } from "./fields.ts";

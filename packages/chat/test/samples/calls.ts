@@ -1,5 +1,5 @@
 import { CallPolicy, LIMITS } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Situations } from "../support/refusals.ts";
 import { flag, madeId, RARE, requestId, roomId } from "./fields.ts";
 import { EVERYBODY, OWNER, ROOM_WRITERS } from "./permissions.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { STATE_VERSION } from "../../src/state-version.ts";
 import type { Situations } from "../support/refusals.ts";
 import { accountId, someId, text } from "./fields.ts";

@@ -1,7 +1,7 @@
 // Random values for the fields of commands. Ids and names come from small pools, so most hit
 // something that the log's prologue has made. Some are absurd.
 import { messageOf, Repeat } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { HOUR_MS, START_MS, tokenHash } from "../world.ts";
 
 /** The weight of a command that would otherwise crowd out the everyday ones. */

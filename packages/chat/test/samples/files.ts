@@ -1,5 +1,5 @@
 import { LIMITS } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { sha256Of } from "../../src/util/sha256.ts";
 import { MemoryBucket } from "../support/bucket.ts";
 import { FILE } from "../support/permission-fixture.ts";

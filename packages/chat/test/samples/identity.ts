@@ -1,5 +1,5 @@
 import { DirectorySyncReport, messageOf, RegistrationMode } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { makeRequestId } from "../../src/validation/request-id.ts";
 import { COMPANY, codeAt, FACTOR_SECRET } from "../support/company.ts";
 import { MemoryDirectory } from "../support/directory.ts";

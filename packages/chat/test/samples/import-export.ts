@@ -1,5 +1,5 @@
 import { ImportedMessage, messageOf, RoomVisibility } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { UNKNOWN } from "../support/permission-fixture.ts";
 import { type Situations, withLimitsReached } from "../support/refusals.ts";
 import {

@@ -1,6 +1,6 @@
 // The samples of all subjects; see sample.ts.
 import { OPERATIONS, type OperationName } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Op } from "../../src/framework/operation.ts";
 import type { Place } from "../support/permission-fixture.ts";
 import type { Situations } from "../support/refusals.ts";

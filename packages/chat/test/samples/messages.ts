@@ -1,5 +1,5 @@
 import { messageOf, SendCommand } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Situations, withLimitsReached } from "../support/refusals.ts";
 import { png } from "../support/team.ts";
 import { uuid } from "../world.ts";

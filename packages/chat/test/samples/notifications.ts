@@ -1,5 +1,5 @@
 import { messageOf, PushSubscription } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SUBSCRIPTION } from "../stories.ts";
 import { FILE } from "../support/permission-fixture.ts";
 import type { Situations } from "../support/refusals.ts";

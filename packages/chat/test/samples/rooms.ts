@@ -1,5 +1,5 @@
 import { RoomRole, RoomVisibility } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Situations, withLimitsReached } from "../support/refusals.ts";
 import { HOUR_MS } from "../world.ts";
 import {

@@ -1,7 +1,7 @@
 // What the tests of all operations must be told about each one. A subject's file holds its samples,
 // and `index.ts` does not compile while one is missing.
 import type { OPERATIONS, OperationName, RequestOf } from "@parley/protocol";
-import type fc from "fast-check";
+import type * as fc from "fast-check";
 import type { CommandName, CommandOf } from "../../src/framework/operation.ts";
 import type { Place, SCOPES } from "../support/permission-fixture.ts";
 import type { ByRole, InRoom } from "./permissions.ts";

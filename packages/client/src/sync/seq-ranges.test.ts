@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { rangeAt, type SeqRange, type SeqRanges, withRange } from "./seq-ranges.ts";
 
@@ -6,8 +6,8 @@ const range = fc
   .tuple(fc.integer({ min: 1, max: 60 }), fc.integer({ min: 0, max: 12 }))
   .map(([from, length]): SeqRange => ({ from, to: from + length }));
 
-test("ranges hold exactly what was added, ascending and apart", () => {
-  fc.assert(
+test("ranges hold exactly what was added, ascending and apart", async () => {
+  await fc.assert(
     fc.property(fc.array(range, { maxLength: 20 }), (added) => {
       let ranges: SeqRanges = [];
       const model = new Set<number>();

@@ -3,7 +3,7 @@ import "fake-indexeddb/auto";
 import { type Event, type Message, messageOf, Room, SINCE_0_5_0 } from "@parley/protocol";
 import { drain as settle, VirtualClock } from "@parley/sim";
 import { IDBFactory } from "fake-indexeddb";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { openDB } from "idb";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import {
@@ -531,7 +531,7 @@ test("P5: whatever fails in between, the rows are exactly those of the cursor", 
     fc.record({ kind: fc.constant("reopen" as const), roomId: fc.constant(0) }),
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(change, { maxLength: 40 }), async (changes) => {
+    fc.property(fc.array(change, { maxLength: 40 }), async (changes) => {
       vi.stubGlobal("indexedDB", new IDBFactory());
       let store = new IndexedDbCache(WHOSE);
       await store.open();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { completed, extended, forkOf, type History, SPANS_MAX } from "./history.ts";
 
@@ -12,8 +12,8 @@ const rises = fc.array(fc.constantFrom(0, 0, 0, 1), { minLength: 1, maxLength: 3
 const of = (terms: readonly number[], known: History = [], last = terms.length) =>
   extended(known, last, (index) => terms[index - 1] ?? 0);
 
-test("a log never differs from its own beginning, in whatever steps either was learned", () => {
-  fc.assert(
+test("a log never differs from its own beginning, in whatever steps either was learned", async () => {
+  await fc.assert(
     fc.property(rises, fc.nat(), fc.nat(), (all, one, other) => {
       const terms = termsFrom(1, all, 1);
       const beginning = of(terms, [], one % terms.length);
@@ -24,8 +24,8 @@ test("a log never differs from its own beginning, in whatever steps either was l
   );
 });
 
-test("a fork is found at its first entry", () => {
-  fc.assert(
+test("a fork is found at its first entry", async () => {
+  await fc.assert(
     fc.property(rises, rises, rises, fc.boolean(), (common, ours, theirs, isOursNew) => {
       const shared = termsFrom(2, common, 2);
       const last = shared.at(-1) ?? 0;

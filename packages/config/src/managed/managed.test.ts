@@ -1,7 +1,7 @@
 import { mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { domainIn } from "../https.ts";
 import { parseConfig } from "../load.ts";
@@ -14,11 +14,11 @@ const TOKEN = {
   members: ["10.0.0.1:7400", "[::1]:1"],
 };
 
-test("a join token survives a paste, and no cut or slip of it is taken for another", () => {
+test("a join token survives a paste, and no cut or slip of it is taken for another", async () => {
   const text = formatJoinToken(TOKEN);
   expect(text).toMatch(/^[\w-]+$/);
   expect(parseJoinToken(` “${text.slice(0, 60)}\r\n${text.slice(60)}” `)).toEqual(TOKEN);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat(text.length - 1),
       fc.nat(9),

@@ -1,7 +1,7 @@
 import { LIMITS } from "@parley/protocol";
 import { fromCommonMark } from "@parley/protocol/commonmark";
 import { kindOf, parse, textIn } from "@parley/protocol/text";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Report } from "../report.ts";
 import { type Post, PostDecoder, PostEncoder } from "./posts.ts";
@@ -50,7 +50,7 @@ test.each([
   expect(piecesOf(text)).toMatchObject([{ body }]);
 });
 
-test("a text that skips the parser reads as it would with it", () => {
+test("a text that skips the parser reads as it would with it", async () => {
   const unit = fc.constantFrom(
     ..."qqqqqqé東   \n\n\t\u00a0\u2028.,:;!?'\"()]/=+-1%$^{",
     "www",
@@ -61,7 +61,7 @@ test("a text that skips the parser reads as it would with it", () => {
   const property = fc.property(fc.string({ unit }), (text) => {
     expect(piecesOf(text).flatMap(parse)).toEqual(fromCommonMark(text.trimEnd(), "mattermost"));
   });
-  fc.assert(property, { seed: 75, numRuns: 3_000 });
+  await fc.assert(property, { seed: 75, numRuns: 3_000 });
 });
 
 test.each([

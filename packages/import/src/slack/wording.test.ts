@@ -1,6 +1,6 @@
 import { parse, textIn, write } from "@parley/protocol/text";
 import { writeIfFits } from "@parley/slack";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { a, plainTextOf, texts, trees } from "../../../protocol/test/trees.ts";
 import { toSlackText } from "../../../slack/src/export/mrkdwn.ts";
@@ -95,7 +95,7 @@ test("a cluster without the exact form gets a card where typed text would differ
   expect([body, card?.sections.length, exact]).toEqual(["_x_", 1, undefined]);
 });
 
-test("any rich text keeps its characters, and is the same message after going out and in", () => {
+test("any rich text keeps its characters, and is the same message after going out and in", async () => {
   const flag = fc.boolean();
   const leaves = fc.array(
     fc.record({
@@ -128,10 +128,10 @@ test("any rich text keeps its characters, and is the same message after going ou
     expect(plainTextOf(message).replace(/\s/g, "")).toBe(charactersIn(elements));
     expect(imported(exported(message))).toEqual(message);
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-test("any message's characters go out in their order", () => {
+test("any message's characters go out in their order", async () => {
   const property = fc.property(trees(), (tree) => {
     const message = write(tree);
     const { text: plain, blocks } = toSlackText(message, () => undefined);
@@ -142,7 +142,7 @@ test("any message's characters go out in their order", () => {
       expect(end).toBeGreaterThan(0);
     }
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
 function charactersIn(

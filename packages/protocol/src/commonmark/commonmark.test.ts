@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import {
   a,
@@ -202,25 +202,25 @@ function isExpressible(node: Syntax): boolean {
   );
 }
 
-test("any tree that CommonMark can express survives it", () => {
+test("any tree that CommonMark can express survives it", async () => {
   const property = fc.property(trees(), (tree) => {
     fc.pre(normalize(tree).every(isExpressible));
     expect(fromCommonMark(toCommonMark(tree)), JSON.stringify(toCommonMark(tree))).toEqual(
       normalize(tree),
     );
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-test("any source gives a tree that a message can hold", () => {
+test("any source gives a tree that a message can hold", async () => {
   const property = fc.property(texts(40), (source) => {
     for (const tree of [fromCommonMark(source), fromCommonMark(source, "mattermost")])
       expect(parse(write(tree))).toEqual(tree);
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-test("no word of a source is lost", () => {
+test("no word of a source is lost", async () => {
   const mark = fc.constantFrom(
     ...["```", "~~~", "`", "> ", "- ", "1. ", "# ", "|", "*", " ", "    ", "\\", "<", "\n", "\n\n"],
     ...["\nW|W\n-|-\n", `\n\n[W]: ${URL}/W\n`, "W", "W ", "W W\n"],
@@ -231,7 +231,7 @@ test("no word of a source is lost", () => {
     const { body } = write(fromCommonMark(source));
     expect(new Set(body.match(/w\d+x/g)).size, source).toBe(count);
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
 test.each([

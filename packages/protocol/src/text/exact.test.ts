@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   a,
@@ -90,7 +90,7 @@ test.each([
   expect(write(parse({ body }))).toStrictEqual({ body });
 });
 
-test("whole words in any format and block need no flag", () => {
+test("whole words in any format and block need no flag", async () => {
   const formats = fc.shuffledSubarray([strong, em, del, (label: Syntax) => a(URL, label)]);
   const words = fc
     .tuple(fc.constantFrom("two words", "Größe", "مرحبا", "42", code("a*b")), formats)
@@ -101,22 +101,22 @@ test("whole words in any format and block need no flag", () => {
   const blocks = lines.chain((line) =>
     fc.constantFrom(line, quote(line), ul(li([line])), ol([li([line])]), table([line], [line])),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(blocks, { maxLength: 3 }), (tree) => !write(tree).exact),
     RUNS,
   );
 });
 
-test("any tree survives writing and reading", () => {
+test("any tree survives writing and reading", async () => {
   const property = fc.property(trees(), (tree) => {
     const normal = normalize(tree);
     expect(parse(write(tree))).toEqual(normal);
     expect(normalize(normal)).toEqual(normal);
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-test("normalizing keeps each visible character with its formats", () => {
+test("normalizing keeps each visible character with its formats", async () => {
   const characters = (node: Syntax, formats: string[]): string[] => {
     if (typeof node === "string")
       return (node.match(/\S/gu) ?? []).map((one) => one + [...new Set(formats)].sort());
@@ -128,15 +128,15 @@ test("normalizing keeps each visible character with its formats", () => {
   const property = fc.property(inlineNodes(4), (nodes) => {
     expect(characters(p(...normalize(nodes)), [])).toEqual(characters(p(...nodes), []));
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-test("any text in either form gives the same tree after writing, and only safe links", () => {
+test("any text in either form gives the same tree after writing, and only safe links", async () => {
   const property = fc.property(fc.record({ body: texts(40), exact: fc.boolean() }), (text) => {
     expect(parse(write(parse(text)))).toEqual(normalize(parse(text)));
     expect(linksIn(text).every(isLinkUrl)).toBe(true);
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
 test("mentions, links and summaries follow the exact tree", () => {

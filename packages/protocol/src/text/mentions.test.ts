@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { proseOf } from "./index.ts";
 import { beginsWithName, foldDisplayName, foldedBeginningsOf, namedIn } from "./mentions.ts";
@@ -62,32 +62,35 @@ const PIECES = [
 const texts = (maxLength: number) =>
   fc.string({ unit: fc.constantFrom(...PIECES), minLength: 1, maxLength, size: "max" });
 
-test("whatever a text holds, forwarding it calls nobody, and a comment below it still does", () => {
+test("whatever a text holds, forwarding it calls nobody, and a comment below it still does", async () => {
   const property = fc.property(texts(40), (text) => {
     expect(() => named(text)).not.toThrow();
     const lines = `[Forwarded](/r/1/2)\n\n${text}`.split(/\r\n|[\n\r\u2028]/);
     expect(named(`${lines.map((line) => `> ${line}`).join("\n")}\n@bob`)).toBe("bob");
   });
-  fc.assert(property, { seed: 35, numRuns: 1_000 });
+  await fc.assert(property, { seed: 35, numRuns: 1_000 });
 });
 
-test.each([false, true])("P11: the work does not grow with the square (exact: %s)", (exact) => {
-  const microseconds = (text: string, times: number) => {
-    const before = process.threadCpuUsage();
-    for (let round = 0; round < times; round += 1) proseOf({ body: text, exact });
-    const { user, system } = process.threadCpuUsage(before);
-    return user + system;
-  };
-  const known = ["~~~a\n", "www.a北", "a_", "*_", "- ", "\n- - a", "[[]", "<http://a", "\\*a "];
-  if (exact) known.push("[](/r/1", "](/r/1\\(", "\\``` ", "**_~~[", "|a", "i. a\n");
-  for (const unit of [...known, ...fc.sample(texts(4), { seed: 35, numRuns: 15 })]) {
-    // A square would make this ratio 32. Caches and garbage collection alone can make it 3.
-    const isLinear = () =>
-      microseconds("".padEnd(131_072, unit), 1) <
-      6 * microseconds("".padEnd(4_096, unit), 32) + 8_000;
-    expect(isLinear() || isLinear(), JSON.stringify(unit)).toBe(true);
-  }
-});
+test.each([false, true])(
+  "P11: the work does not grow with the square (exact: %s)",
+  async (exact) => {
+    const microseconds = (text: string, times: number) => {
+      const before = process.threadCpuUsage();
+      for (let round = 0; round < times; round += 1) proseOf({ body: text, exact });
+      const { user, system } = process.threadCpuUsage(before);
+      return user + system;
+    };
+    const known = ["~~~a\n", "www.a北", "a_", "*_", "- ", "\n- - a", "[[]", "<http://a", "\\*a "];
+    if (exact) known.push("[](/r/1", "](/r/1\\(", "\\``` ", "**_~~[", "|a", "i. a\n");
+    for (const unit of [...known, ...(await fc.sample(texts(4), { seed: 35, numRuns: 15 }))]) {
+      // A square would make this ratio 32. Caches and garbage collection alone can make it 3.
+      const isLinear = () =>
+        microseconds("".padEnd(131_072, unit), 1) <
+        6 * microseconds("".padEnd(4_096, unit), 32) + 8_000;
+      expect(isLinear() || isLinear(), JSON.stringify(unit)).toBe(true);
+    }
+  },
+);
 
 test.each([
   ["Tom  Okafor", "Tom Okafor"],

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import type { Syntax } from "./index.ts";
 import { parse } from "./index.ts";
@@ -49,7 +49,7 @@ test("marks lie around their words, also in a list in a quotation", () => {
   ]);
 });
 
-test("what the editor shows is what readers see", () => {
+test("what the editor shows is what readers see", async () => {
   const marks = "* ** *** _ ~ ~~ ` ``` [ ](https://x.org) \\".split(" ");
   const lines = ["\n", "\n\n", "\n> ", "\n- ", "\n1. ", "\n  ", "\n## ", "\n+ ", "\r\n"];
   const words = [
@@ -70,7 +70,7 @@ test("what the editor shows is what readers see", () => {
   const check = (parts: string[]) => {
     expect(inEditor(parts.join(""))).toEqual(forReaders(parts.join("")));
   };
-  fc.assert(fc.property(texts, check), { seed: 1, numRuns: 3_000 });
+  await fc.assert(fc.property(texts, check), { seed: 1, numRuns: 3_000 });
 });
 
 /** How many items the methods of arrays pass to their callbacks. */

@@ -1,5 +1,5 @@
 /** Majority and joint quorums against brute force over all sets of voters. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { JointConfig } from "./joint.ts";
 import { describeJoint, isVoter, jointCommitted, jointVote, jointVoters } from "./joint.ts";
@@ -53,8 +53,8 @@ describe("a majority", () => {
     expect(majorityOf(n)).toBe(majority);
   });
 
-  it("commits what more than half of it has", () => {
-    fc.assert(
+  it("commits what more than half of it has", async () => {
+    await fc.assert(
       fc.property(voters, acks, (ids, indices) => {
         const ack = (id: number): number => indices[id] ?? 0;
         expect(majorityCommitted(ids, ack)).toBe(committedBruteForce(ids, ack));
@@ -81,8 +81,8 @@ describe("a majority", () => {
 });
 
 describe("a joint quorum (thesis, 4.3)", () => {
-  it("commits what both majorities have", () => {
-    fc.assert(
+  it("commits what both majorities have", async () => {
+    await fc.assert(
       fc.property(voters, voters, acks, (incoming, outgoing, indices) => {
         const ack = (id: number): number => indices[id] ?? 0;
         expect(jointCommitted({ incoming, outgoing }, ack)).toBe(
@@ -92,8 +92,8 @@ describe("a joint quorum (thesis, 4.3)", () => {
     );
   });
 
-  it("never commits less when somebody acknowledges more", () => {
-    fc.assert(
+  it("never commits less when somebody acknowledges more", async () => {
+    await fc.assert(
       fc.property(voters, voters, acks, fc.nat(9), (incoming, outgoing, indices, who) => {
         const config = { incoming, outgoing };
         const before = jointCommitted(config, (id) => indices[id] ?? 0);
@@ -103,8 +103,8 @@ describe("a joint quorum (thesis, 4.3)", () => {
     );
   });
 
-  it("is won, lost or open as all completions of the vote agree or not", () => {
-    fc.assert(
+  it("is won, lost or open as all completions of the vote agree or not", async () => {
+    await fc.assert(
       fc.property(voters, voters, votes, (incoming, outgoing, answers) => {
         const config = { incoming, outgoing };
         const vote = (id: number): boolean | undefined => answers[id];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { InvariantViolation } from "../invariant.ts";
 import { Inflights } from "./inflights.ts";
@@ -23,13 +23,13 @@ describe("the window of messages in flight", () => {
     expect([window.full(), window.bytes, window.count]).toEqual([false, 0, 0]);
   });
 
-  it("does what a list does", () => {
+  it("does what a list does", async () => {
     const operation = fc.oneof(
       fc.record({ kind: fc.constant("add" as const), n: fc.nat(50) }),
       fc.record({ kind: fc.constant("free" as const), n: fc.nat(20) }),
       fc.record({ kind: fc.constant("clear" as const), n: fc.constant(0) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 200 }), (operations) => {
         const window = new Inflights(40, 600);
         let model: { index: number; bytes: number }[] = [];

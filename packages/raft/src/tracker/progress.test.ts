@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { InvariantViolation } from "../invariant.ts";
 import { Inflights } from "./inflights.ts";
@@ -109,9 +109,9 @@ describe("the commit index sent", () => {
 });
 
 describe("any order of events", () => {
-  it("keeps match below next, and match from falling", () => {
+  it("keeps match below next, and match from falling", async () => {
     const event = fc.record({ kind: fc.nat(6), n: fc.nat(20), m: fc.nat(20) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 60 }), (events) => {
         const member = progress(0, 10);
         for (const { kind, n, m } of events) {

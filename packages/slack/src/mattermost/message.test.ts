@@ -1,5 +1,5 @@
 import { isCardUrl, partsOf, spansOf, textOfCard } from "@parley/protocol/cards";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Draft, NO_NAMES } from "../draft.ts";
 import type { Fields } from "../values.ts";
@@ -75,7 +75,7 @@ test.for(["<a|", "<https://a.test/|[", "`", "~a ", "@a "])("a megabyte of %j is 
   expect(read({ text: piece.repeat(2 ** 20 / piece.length) }).draft.isCut).toBe(true);
 });
 
-test("any body gives safe links, and shows no integration", () => {
+test("any body gives safe links, and shows no integration", async () => {
   const unit = fc.constantFrom(
     "<",
     ">",
@@ -104,7 +104,7 @@ test("any body gives safe links, and shows no integration", () => {
     attachments,
     props: fc.record({ card: value, mm_blocks: value }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(body, (given) => {
       expect(JSON.stringify(cleanMattermostMessage(given, { encrypt: () => "x" }))).not.toContain(
         "sesame",

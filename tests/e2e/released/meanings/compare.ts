@@ -1,5 +1,5 @@
 // Gives the same generated input to the readers of two programs, and lists what differs.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Release } from "../../../harness/program-before.ts";
 
 /** What a reader returns for input that it does not accept. */
@@ -64,7 +64,10 @@ export async function compare(
   earlier: Release,
   later?: Release,
 ): Promise<Comparison> {
-  const inputs = fc.sample(fc.noBias(reader.inputs(earlier)), { seed, numRuns: reader.cases });
+  const inputs = await fc.sample(fc.noBias(reader.inputs(earlier)), {
+    seed,
+    numRuns: reader.cases,
+  });
   const before = await reader.read(inputs, earlier);
   const after = await reader.read(inputs, later);
   const promised = inputs

@@ -1,6 +1,6 @@
 // A message's text means what is stored, whom it calls, and how it is shown.
 import { randomUUID } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   isAtLeast,
   RELEASE_0_3_0,

@@ -1,5 +1,5 @@
 // A search means the messages that it finds in a fixed chat.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isAtLeast, RELEASE_0_5_0 } from "../../../harness/program-before.ts";
 import type { Fields } from "../../../harness/stranger.ts";
 import { modulesOf } from "../sources.ts";
@@ -41,9 +41,9 @@ async function writeChat({ client, usernames, roomId }: Team): Promise<void> {
     fc.oneof({ arbitrary: word, weight: 20 }, oneOf("@bob|https://example.org")),
     { minLength: 8, maxLength: 14 },
   );
-  const bodies = fc
-    .sample(fc.noBias(words), { seed: 1, numRuns: 40 })
-    .map((some, at) => `m${at} ${some.join(" ")}`);
+  const bodies = (await fc.sample(fc.noBias(words), { seed: 1, numRuns: 40 })).map(
+    (some, at) => `m${at} ${some.join(" ")}`,
+  );
   const ids = [...usernames.keys()];
   const room = { key: "slack:C1", name: "archive", visibility: 1 };
   const { room_id } = await client.chat("ImportRoom", room);

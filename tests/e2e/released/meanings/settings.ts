@@ -1,7 +1,7 @@
 // Each key of a release's reference gets generated values, in a file that is otherwise valid.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseDocument } from "yaml";
 import { programBefore } from "../../../harness/program-before.ts";
 import { configParserOf } from "../sources.ts";

@@ -1,6 +1,6 @@
 // Durations and times, as the SDK reads them for programs, commands and both chats.
 import type { When } from "@parley/client/when";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { vi } from "vitest";
 import { modulesOf } from "../sources.ts";
 import { type Input, joined, oneOf, REFUSED, type Reader, repeated } from "./compare.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { mapIn } from "./map-file.ts";
 
@@ -34,7 +34,7 @@ test("a row with a cell too many is reported, since its cells may have shifted",
   expect(mapIn("slack", bytes)).toMatchObject({ rows: [], problems: [{ line: 2 }] });
 });
 
-test("any text gives rows or problems, or is refused in a sentence", () => {
+test("any text gives rows or problems, or is refused in a sentence", async () => {
   const piece = fc.constantFrom(...'",;\t\n\r@<> üx'.split(""), "U1", "slack_id", "a@b.example");
   const check = (pieces: string[]) => {
     try {
@@ -47,5 +47,8 @@ test("any text gives rows or problems, or is refused in a sentence", () => {
       return /no rows|never closed/.test(String(cause));
     }
   };
-  fc.assert(fc.property(fc.array(piece, { maxLength: 40 }), check), { seed: 1, numRuns: 300 });
+  await fc.assert(fc.property(fc.array(piece, { maxLength: 40 }), check), {
+    seed: 1,
+    numRuns: 300,
+  });
 });

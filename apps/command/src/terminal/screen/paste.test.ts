@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { PasteFilter, withLineBreaks } from "./paste.ts";
 
@@ -26,11 +26,11 @@ describe("pasting", () => {
     const keys = ["x", "\u001b", "\u001b[A", "\u001b[", "\u0003", "\r", "é"];
     for (const key of keys) expect(filtered(key)).toBe(key);
   });
-  it("does not care where chunks end", () => {
+  it("does not care where chunks end", async () => {
     const whole = Buffer.from(`ab${paste("é漢\n👍")}c\r`);
     // But an Escape at the end of a chunk is a key, unless in a paste.
     const cut = fc.nat(whole.length).filter((at) => at !== 3 && at !== 4);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(cut), (cuts) => {
         const at = [0, ...cuts.sort((a, b) => a - b), whole.length];
         const chunks = at.slice(1).map((end, index) => whole.subarray(at[index], end));

@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import stringWidth from "string-width";
 import { describe, expect, it } from "vitest";
 import { graphemes } from "../../text/graphemes.ts";
@@ -31,9 +31,9 @@ describe("wrapping", () => {
     expect(wrap("a किताब", 6, 0)).toBe("a\nकिताब");
   });
 
-  it("loses nothing but spaces, and no line is too long", () => {
+  it("loses nothing but spaces, and no line is too long", async () => {
     const words = fc.string({ unit: "grapheme", maxLength: 200 }).map(stripVTControlCharacters);
-    fc.assert(
+    await fc.assert(
       fc.property(words, fc.integer({ min: 2, max: 60 }), (text, columns) => {
         const plain = text.replace(/[\p{Cc}]/gu, "");
         // Nothing can make a single character narrower.

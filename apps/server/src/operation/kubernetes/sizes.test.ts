@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { attempt } from "@parley/platform/errors";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { TestAuthority } from "../../../../../tests/harness/test-authority.ts";
 import { StatefulSets, sizeIn } from "./sizes.ts";
@@ -13,13 +13,13 @@ import { StatefulSets, sizeIn } from "./sizes.ts";
 const scale = (replicas?: unknown) => JSON.stringify({ kind: "Scale", spec: { replicas } });
 const NO_SET = JSON.stringify({ kind: "Status", details: { kind: "statefulsets" } });
 
-test("only Kubernetes' own word counts as a size", () => {
+test("only Kubernetes' own word counts as a size", async () => {
   expect([sizeIn(200, scale(5)), sizeIn(200, scale()), sizeIn(404, NO_SET)]).toEqual([5, 0, 0]);
   for (const size of [-1, 1.5, "3"]) expect(() => sizeIn(200, scale(size))).toThrow("no size");
   expect(() => sizeIn(404, "a proxy's page")).toThrow("404");
   expect(() => sizeIn(403, NO_SET)).toThrow("403");
   const answers = fc.tuple(fc.constantFrom(200, 404, 500), fc.oneof(fc.string(), fc.json()));
-  fc.assert(fc.property(answers, (answer) => attempt(() => sizeIn(...answer)) === undefined));
+  await fc.assert(fc.property(answers, (answer) => attempt(() => sizeIn(...answer)) === undefined));
 });
 
 test("it asks with the current token, checks the server, and bounds the answer", async () => {

@@ -1,5 +1,5 @@
 import { Member, MemberRole, messageOf } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { nextChange, removalSteps } from "./growth.ts";
 import {
@@ -83,9 +83,9 @@ test("P6: votes are given in pairs, and one at once where the number is even", (
   expect(grown([VOTER], [VOTER, VOTER])).toEqual(["vvv"]);
 });
 
-test("P6: no order of joins stops at an even number of voters, or with half of them witnesses", () => {
+test("P6: no order of joins stops at an even number of voters, or with half of them witnesses", async () => {
   const joins = fc.array(fc.constantFrom(VOTER, LEARNER, WITNESS), { maxLength: 9 });
-  fc.assert(
+  await fc.assert(
     fc.property(joins, (roles) =>
       grown(roles).every(
         (all) => all.length % 2 === 1 && 2 * all.replaceAll("v", "").length < all.length,

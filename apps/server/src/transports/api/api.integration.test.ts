@@ -7,7 +7,7 @@ import { OPERATIONS, ParleyError } from "@parley/protocol";
 import { codecOf, fromJson } from "@parley/protocol/from-json";
 import { FIELD_TYPES, type MessageName, toJson } from "@parley/protocol/json";
 import { Validator } from "@seriousme/openapi-schema-validator";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { signedUp, withBot } from "../../../../../tests/apps/workspace.ts";
 import { type RunningServer, startServer } from "../../../../../tests/harness/running-server.ts";
@@ -136,14 +136,14 @@ test("P5: events resume from a cursor, and end with their token", async () => {
   expect((await fetch(`${server.http}/v1/events`)).status).toBe(401);
 });
 
-test("any JSON becomes a request that can be encoded and read back, or is refused", () => {
+test("any JSON becomes a request that can be encoded and read back, or is refused", async () => {
   const types = Object.values(OPERATIONS).map(({ rpc }) => `${rpc}Request` as MessageName);
   const value = fc.oneof(fc.nat(3), fc.string(), fc.boolean(), fc.jsonValue({ maxDepth: 2 }));
   const requests = fc.constantFrom(...types).chain((type) => {
     const key = fc.constantFrom("__proto__", ...Object.keys(FIELD_TYPES[type] ?? {}));
     return fc.tuple(fc.constant(type), fc.dictionary(key, value, { maxKeys: 2 }));
   });
-  fc.assert(
+  await fc.assert(
     fc.property(requests, ([type, json]) => {
       const bytesOf = (given: unknown) => codecOf(type).encode(fromJson(given, type)).finish();
       try {

@@ -1,5 +1,5 @@
 import { parse, type Syntax } from "@parley/protocol/text";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { renderToStaticMarkup } from "react-dom/server";
 import { expect, test } from "vitest";
 import { Markdown } from "./markdown.tsx";
@@ -88,7 +88,7 @@ const PIECES = [
   ...["https://a.example/", "](https://a.example)", "](javascript:a)", "a@b.example"],
 ];
 
-test("random marks never lose or reorder a word, or make an unsafe link", () => {
+test("random marks never lose or reorder a word, or make an unsafe link", async () => {
   const shown = (node: Syntax): string =>
     typeof node === "string" ? node : node.children.map(shown).join("");
   const words = (text: string) => text.match(/[éж語🎉]/gu);
@@ -99,12 +99,16 @@ test("random marks never lose or reorder a word, or make an unsafe link", () => 
     expect(words(parse({ body: text }).map(shown).join(""))).toEqual(words(text));
     expect(html(text)).not.toMatch(/href="(?!https:|mailto:)/);
   });
-  fc.assert(property, { seed: 19, numRuns: 2_000 });
+  await fc.assert(property, { seed: 19, numRuns: 2_000 });
 });
 
-test("P11: no repeated pattern stalls the parser", () => {
+test("P11: no repeated pattern stalls the parser", async () => {
   const units = fc.string({ unit: fc.constantFrom(...PIECES), minLength: 1, maxLength: 4 });
-  for (const unit of [...PIECES, "www.a)", ...fc.sample(units, { seed: 19, numRuns: 300 })]) {
+  for (const unit of [
+    ...PIECES,
+    "www.a)",
+    ...(await fc.sample(units, { seed: 19, numRuns: 300 })),
+  ]) {
     const before = process.threadCpuUsage();
     parse({ body: "".padEnd(16_384, unit) });
     expect(process.threadCpuUsage(before).user / 1_000, unit).toBeLessThan(500);

@@ -1,5 +1,5 @@
 import { BeginEpochCommand, LIMITS, messageOf, ParleyError } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   authorizationUrl,
@@ -270,7 +270,7 @@ test("only a redirect URI on loopback may change, and only its port", () => {
   expect([...good, ...bad].filter((uri) => hasRedirect(client, uri))).toEqual(good);
 });
 
-test("any registration is refused in OAuth's terms, or has a name that can be shown", () => {
+test("any registration is refused in OAuth's terms, or has a name that can be shown", async () => {
   const start = fc.constantFrom("https://", "http://localhost", "app:/", "");
   const uri = fc.tuple(start, fc.string()).map((parts) => parts.join(""));
   const metadata = fc.record({
@@ -289,5 +289,5 @@ test("any registration is refused in OAuth's terms, or has a name that can be sh
       return cause instanceof OAuthError;
     }
   };
-  fc.assert(fc.property(body, holds), { numRuns: 1_000 });
+  await fc.assert(fc.property(body, holds), { numRuns: 1_000 });
 });

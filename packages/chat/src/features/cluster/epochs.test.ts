@@ -1,5 +1,5 @@
 import { BotTokenKind } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { COMPANY } from "../../../test/support/company.ts";
 import { World } from "../../../test/support/server-world.ts";
@@ -49,10 +49,10 @@ const EVERYTHING_WAITS = {
   isTrial: false,
 };
 
-test("an epoch begins beyond all that any earlier one can have reached by then", () => {
+test("an epoch begins beyond all that any earlier one can have reached by then", async () => {
   const moment = fc.integer({ min: EPOCHS_FROM_MS + YEAR_MS, max: EPOCHS_FROM_MS + 90 * YEAR_MS });
   const pause = fc.integer({ min: 1_000, max: YEAR_MS });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 1e10 }), moment, pause, (backup, firstMs, pauseMs) => {
       const reached = epochRevision(backup, firstMs) + 9 * pauseMs;
       // The same backup again, and one of the restored cluster.

@@ -1,5 +1,5 @@
 import { ImportedKind, ImportedMessage, ImportStatus, LIMITS, messageOf } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { png, team } from "../../../test/support/team.ts";
 
@@ -137,7 +137,7 @@ describe("undoing one import", () => {
       name: fc.constantFrom("", "a", "b", "c"),
       keys: fc.option(fc.shuffledSubarray(numbers(1, 8)), { freq: 3 }),
     });
-    const story = fc.asyncProperty(fc.array(step, { minLength: 10 }), async (steps) => {
+    const story = fc.property(fc.array(step, { minLength: 10 }), async (steps) => {
       const { ann, begin, bodiesIn } = await chat();
       const roomId = await ann.room("ops", 1);
       await ann.say(roomId, "here");

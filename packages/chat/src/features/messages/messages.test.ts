@@ -1,6 +1,6 @@
 // Messages: once (P2), in order (P3), deleted into tombstones, read and unread.
 import { DeleteResponse, MarkReadResponse, SendResponse } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   deleteCommand,
@@ -233,13 +233,13 @@ test("nothing is sent to a room by those who were removed or never in it", () =>
   expect(world.reason(world.sendOf(anna, 999, "hi"))).toBe("ROOM_NOT_FOUND");
 });
 
-test("unread counts equal a count by hand, over random sends, deletions and reads", () => {
+test("unread counts equal a count by hand, over random sends, deletions and reads", async () => {
   const step = fc.record({
     who: fc.constantFrom(0, 1, 2),
     what: fc.constantFrom("send", "send", "send", "send", "delete", "read"),
     seq: fc.integer({ min: 1, max: 150 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 100, maxLength: 200, size: "max" }), (steps) => {
       const { world, anna, bob, roomId } = pair();
       const people = [anna, bob, world.register("carol")];

@@ -7,7 +7,7 @@ import {
   Poll,
 } from "@parley/protocol";
 import { childrenOf, parse, textIn } from "@parley/protocol/text";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { World } from "../../../test/support/server-world.ts";
 import { team } from "../../../test/support/team.ts";
@@ -50,10 +50,10 @@ test("a poll is a message that mentions, is found, and can't be edited", async (
   expect(await bob.refusal("edit", { ...at, body: "A raise?" })).toBe("PERMISSION_DENIED");
 });
 
-test("the body reads as the question and the options, whatever marks they have", () => {
+test("the body reads as the question and the options, whatever marks they have", async () => {
   const unit = fc.constantFrom(..."*_~`\\>|-#@ a\n", "1. ", "[x] ", "```", "https://a.test", "](");
   const line = fc.string({ unit, minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(line, fc.array(line, { minLength: 2 }), (question, texts) => {
       const options = texts.map((text) => ({ text, count: 0 }));
       const made = unlessRefused(() => pollMessageOf(messageOf(Poll, { question, options })));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import {
   blockCommand,
@@ -29,7 +29,7 @@ function roomFullOfMentions() {
   return { world, anna, bob, roomId, remove };
 }
 
-test("a remembered tally leads to what counting anew gives, for any range and revision", () => {
+test("a remembered tally leads to what counting anew gives, for any range and revision", async () => {
   const { world, bob, roomId, remove } = roomFullOfMentions();
   const sentRevision = world.revision;
   const lasting = new Connection(world.db);
@@ -40,7 +40,7 @@ test("a remembered tally leads to what counting anew gives, for any range and re
     upToSeq: fc.integer({ min: MESSAGES / 2, max: MESSAGES }),
     ago: fc.integer({ min: -2, max: 20 }),
   });
-  for (const { deleted, threadRootSeq, ago, ...seqs } of fc.sample(step, {
+  for (const { deleted, threadRootSeq, ago, ...seqs } of await fc.sample(step, {
     seed: 1,
     numRuns: 300,
   })) {

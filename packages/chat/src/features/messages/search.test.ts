@@ -11,7 +11,7 @@ import {
   SearchRequest,
   SearchResponse,
 } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { IS_SOAK } from "../../../../../tests/harness/soak.ts";
 import { arbitraryCuts, arbitraryLog, asEntries, cut } from "../../../test/arbitrary-log.ts";
@@ -821,9 +821,9 @@ const ORACLES: readonly (readonly [string, Oracle])[] = [
   ["has:link", ({ words }) => words.includes("https")],
 ];
 
-test("the same as a naive scan finds, for everybody, after any log, however far the index is", () => {
+test("the same as a naive scan finds, for everybody, after any log, however far the index is", async () => {
   let found = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       arbitraryLog,
       arbitraryCuts,

@@ -9,7 +9,7 @@ import {
   ThreadRequest,
   ThreadResponse,
 } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   deleteCommand,
@@ -305,7 +305,7 @@ test("P11: of 1,000 threads the one followed or read least recently is let go", 
   expect(world.machine.recomputeHash()).toBe(world.machine.stateHash(0)?.hash);
 });
 
-test("what is unread equals a count by hand, over random replies, deletions, reads and follows", () => {
+test("what is unread equals a count by hand, over random replies, deletions, reads and follows", async () => {
   const step = fc.record({
     who: fc.constantFrom(0, 1, 2),
     what: fc.constantFrom(
@@ -321,7 +321,7 @@ test("what is unread equals a count by hand, over random replies, deletions, rea
     readonly mentioned: readonly number[];
     deleted: boolean;
   }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 80, maxLength: 160, size: "max" }), (steps) => {
       const { world, anna, bob, carol, roomId, reply, follow, read, remove } = trio();
       const people = [anna, bob, carol];

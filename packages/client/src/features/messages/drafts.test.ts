@@ -1,5 +1,5 @@
 import { type Draft, type DraftFile, type Event, SINCE_0_4_0, SINCE_0_5_0 } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { team } from "../../../../chat/test/support/team.ts";
 import { plainTextOf } from "../../../../protocol/test/trees.ts";
@@ -102,7 +102,7 @@ test("a draft that the servers have lost is saved again", async () => {
 
 test("whatever the links do, the devices end with one draft that has every word", async () => {
   const steps = fc.constantFrom("append", "prepend", "save", "catchUp", "up", "down", "lossy");
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(fc.tuple(fc.constantFrom(0, 1, 2), steps), { minLength: 15, maxLength: 40 }),
     async (story) => {
       const all = await devices();

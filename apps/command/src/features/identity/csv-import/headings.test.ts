@@ -1,6 +1,6 @@
 // Judges by docs/reference/user-lists.md. The words in the headings are random, so no list helps.
 import { UsageError } from "@parley/platform/usage-error";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type PeopleFile, readPeople } from "./people-file.ts";
 
@@ -63,7 +63,7 @@ function read(columns: readonly Column[]): PeopleFile {
   return readPeople(Buffer.from(lines.join("\n")));
 }
 
-test("a column with any bracket or further word gives nobody another person's value", () => {
+test("a column with any bracket or further word gives nobody another person's value", async () => {
   const files = fc
     .tuple(someColumns(plainColumn, OWN), someColumns(extendedColumn, MANAGERS))
     .chain(([own, others]) =>
@@ -73,7 +73,7 @@ test("a column with any bracket or further word gives nobody another person's va
         all: inAnyOrder([...own, ...others]),
       }),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(files, ({ own, others, all }) => {
       const { people, warnings } = read(all);
       expect(people).toEqual(read(own).people);
@@ -83,21 +83,21 @@ test("a column with any bracket or further word gives nobody another person's va
   );
 });
 
-test("a plain heading counts before a person's other address, wherever it stands", () => {
+test("a plain heading counts before a person's other address, wherever it stands", async () => {
   const home: Values = { ...OWN, email: ["ann.lee@home.example", "cy.oz@home.example"] };
   const files = fc
     .tuple(plainColumn("name", OWN), plainColumn("email", OWN), extendedColumn("email", home))
     .chain(inAnyOrder);
-  fc.assert(
+  await fc.assert(
     fc.property(files, (columns) => {
       expect(read(columns).people.map(({ email }) => email)).toEqual(OWN.email);
     }),
   );
 });
 
-test("after any unknown column, a second address must resemble its row", () => {
+test("after any unknown column, a second address must resemble its row", async () => {
   const firsts = fc.constantFrom("UPN", "Email", "Email (Arbeit)");
-  fc.assert(
+  await fc.assert(
     fc.property(firsts, words, plainColumn("email", MANAGERS), (first, heading, second) => {
       const { people } = read([
         { heading: "Name", cells: OWN.name },
@@ -110,14 +110,16 @@ test("after any unknown column, a second address must resemble its row", () => {
   );
 });
 
-test("without a plain heading, the columns of two people are refused", () => {
+test("without a plain heading, the columns of two people are refused", async () => {
   const files = inAnyOrder([
     { heading: "Name (Staff)", cells: OWN.name },
     { heading: "Email (Staff)", cells: OWN.email },
     { heading: "Name (Mgr)", cells: MANAGERS.name },
     { heading: "Email (Mgr)", cells: MANAGERS.email },
   ]);
-  fc.assert(fc.property(files, (columns) => void expect(() => read(columns)).toThrow(UsageError)));
+  await fc.assert(
+    fc.property(files, (columns) => void expect(() => read(columns)).toThrow(UsageError)),
+  );
 });
 
 test.each([
@@ -131,9 +133,9 @@ test.each([
   expect(readPeople(Buffer.from(file)).people).toMatchObject([{ name: "Ann Lee", email }]);
 });
 
-test("a status with any further word is skipped or warned of", () => {
+test("a status with any further word is skipped or warned of", async () => {
   const statuses = fc.constantFrom("active", "aktiv", "enabled", "employee", "user", "pending");
-  fc.assert(
+  await fc.assert(
     fc.property(statuses, forms, words, (status, form, word) => {
       const cell = form.replace("H", status).replace("W", word);
       const { skipped, warnings } = read([

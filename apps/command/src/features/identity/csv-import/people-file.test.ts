@@ -1,6 +1,6 @@
 import { bestOf } from "@parley/import/people";
 import { UsageError } from "@parley/platform/usage-error";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { withEarlierAccounts } from "./earlier-accounts.ts";
 import { readPeople } from "./people-file.ts";
@@ -262,13 +262,13 @@ test("P11: no long run of marks is normalised, which takes quadratic time", () =
   expect(texts.filter((text) => text.length > 2_000 || /\p{M}{31}/u.test(text))).toEqual([]);
 });
 
-test("any file is refused in words, or every line with text is accounted for", () => {
+test("any file is refused in words, or every line with text is accounted for", async () => {
   const piece = fc.constantFrom(
     ...["name", "Status", "mail", "Account", "Ann Lee", "bo", "Bot", "cy@x.org", "é", "?", "7"],
     ...[",", ",", ";", "\t", " ", '"', "\n", "\n", "\r\n", "\xc3\xa9", "\xff", "\x81"],
   );
   const files = fc.array(piece, { maxLength: 40, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(files, fc.constantFrom({}, { encoding: "gbk" }), (pieces, options) => {
       const text = `name,mail\n${pieces.join("")}`;
       let file: ReturnType<typeof read>;

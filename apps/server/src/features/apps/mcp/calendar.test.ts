@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Calendar } from "./calendar.ts";
 import { ToolError } from "./tool-error.ts";
@@ -58,7 +58,7 @@ test.for(["", "Mars/Olympus"])("with the zone '%s', a reminder needs an offset",
   expect(calendar.readDueTime("in 1s")).toBe(NOW_MS + 1_000);
 });
 
-test("any text gives a time that can be shown, or a refusal", () => {
+test("any text gives a time that can be shown, or a refusal", async () => {
   const piece = fc.constantFrom(
     ..."9999-12-31|0000-01-01|monday|today|in | ago|T| |23:59|:60|Z|+99|-01:00|y|h|.|9999999999".split(
       "|",
@@ -73,5 +73,5 @@ test("any text gives a time that can be shown, or a refusal", () => {
       if (!(cause instanceof ToolError)) throw cause;
     }
   });
-  fc.assert(reads, { numRuns: 2_000 });
+  await fc.assert(reads, { numRuns: 2_000 });
 });

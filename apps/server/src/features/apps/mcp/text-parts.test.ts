@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodePart, detectEncoding } from "./text-parts.ts";
 
@@ -10,9 +10,9 @@ const ENCODERS = {
 
 test.for(["utf-8", "utf-16le", "utf-16be"] as const)(
   "no part splits a character of %s",
-  (encoding) => {
+  async (encoding) => {
     const texts = fc.string({ unit: fc.constantFrom("a", "ö", "東", "🎉", "\r\n"), maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(texts, fc.constantFrom(4, 6, 8), (text, size) => {
         let rest = ENCODERS[encoding](`\ufeff${text}`);
         expect(detectEncoding(rest)).toBe(encoding);

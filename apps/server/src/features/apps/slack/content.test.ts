@@ -3,7 +3,7 @@ import { elementsIn, isCardUrl, partsOf, spansOf } from "@parley/protocol/cards"
 import type { Names } from "@parley/slack";
 import { emojiNamed, nameOfEmoji } from "@parley/slack";
 import type { Fields } from "@parley/slack/values";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { objectIn } from "./arguments.ts";
 import { contentOf, sourceOf, sourceOfWebhook } from "./content.ts";
@@ -124,7 +124,7 @@ test("an emoji's name leads back to it", () => {
   }
 });
 
-test("a ts names its message, also after it was read as a float, and across a restore", () => {
+test("a ts names its message, also after it was read as a float, and across a restore", async () => {
   const ranges = [
     [6e11, 6e11 + 3e6],
     [1, 5e7],
@@ -133,7 +133,7 @@ test("a ts names its message, also after it was read as a float, and across a re
     id: fc.oneof(...ranges.map(([min, max]) => fc.integer({ min, max }))),
     sentAtMs: fc.integer({ min: 1e12, max: 4e12 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(stamp, (message) => {
       const ts = parseTs(String(Number(tsOf(message))), ranges);
       expect(ts?.text).toBe(tsOf(message));
@@ -180,8 +180,8 @@ const { fields } = fc.letrec((again) => ({
     .map(([type, rest]) => ({ type, ...rest })),
 }));
 
-test("P11: whatever is sent becomes a post within the limits, whose links are safe", () => {
-  fc.assert(
+test("P11: whatever is sent becomes a post within the limits, whose links are safe", async () => {
+  await fc.assert(
     fc.property(
       markup,
       fc.array(fields, { maxLength: 4 }),
@@ -203,8 +203,8 @@ test("P11: whatever is sent becomes a post within the limits, whose links are sa
   );
 });
 
-test("a body is read as JSON reads it, or refused with a word", () => {
-  fc.assert(
+test("a body is read as JSON reads it, or refused with a word", async () => {
+  await fc.assert(
     fc.property(fc.json({ maxDepth: 5 }), fc.nat(40), (json, cut) => {
       const whole = `{"a": ${json}}`;
       expect(objectIn(whole, "bad")).toEqual(JSON.parse(whole));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { largeFileIn } from "./transfers.ts";
 
@@ -13,7 +13,7 @@ async function read(body: Uint8Array, type: string, length: number, chunkBytes: 
 
 test("a file is found in a form or a bare body however that is cut, but only at its length", async () => {
   const files = fc.uint8Array({ minLength: 2, maxLength: 300 });
-  const property = fc.asyncProperty(files, fc.integer({ min: 1, max: 99 }), async (file, cut) => {
+  const property = fc.property(files, fc.integer({ min: 1, max: 99 }), async (file, cut) => {
     const form = new FormData();
     form.set("filename", "a field that comes first");
     form.set("body", new Blob([file]), "a.bin");

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { dnKey, idToBytes, idToText, parseDn } from "./entry.ts";
 
@@ -8,13 +8,13 @@ test("an objectGUID reads as in Windows, also if its bytes happen to be text", (
   );
 });
 
-test("every id leads back to its bytes", () => {
+test("every id leads back to its bytes", async () => {
   const bytes = fc.oneof(
     fc.uint8Array(),
     fc.uint8Array({ minLength: 16, maxLength: 16 }),
     fc.stringMatching(/^#?[0-9a-fé]*$/).map((text) => Buffer.from(text)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom("objectGUID", "entryUUID"), bytes, (attribute, value) => {
       const id = Buffer.from(value);
       expect(idToBytes(attribute, idToText(attribute, id))).toEqual(id);
@@ -31,9 +31,9 @@ test.each([
   expect(dnKey(one) === dnKey(other)).toBe(isSame);
 });
 
-test("any value survives both kinds of escapes, and any text can be parsed", () => {
+test("any value survives both kinds of escapes, and any text can be parsed", async () => {
   const values = fc.string({ unit: fc.constantFrom(...'ab2c ,+=\\"ü😀\n') });
-  fc.assert(
+  await fc.assert(
     fc.property(values, (value) => {
       const bySign = value.replace(/[,+\\"]/g, "\\$&");
       const byHex = Buffer.from(value).toString("hex").replace(/../g, "\\$&");

@@ -1,5 +1,5 @@
 import { ParleyError } from "@parley/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Comparison, parseFilter } from "./filter.ts";
 
@@ -17,7 +17,7 @@ const text = fc.string({
   unit: fc.constantFrom(" and ", " or ", "id eq ", '"1"', '"', "\\", "members[value eq ", "]", "é"),
 });
 
-test("a filter is read as it was written, whatever its values hold", () => {
+test("a filter is read as it was written, whatever its values hold", async () => {
   const comparisons = fc.array(fc.tuple(fc.constantFrom(...FORMS), text), { maxLength: 8 });
   const property = fc.property(comparisons, fc.constantFrom(" and ", "  AND "), (all, and) => {
     const written = all.map(([[form], value]) => form.replace("?", () => JSON.stringify(value)));
@@ -25,10 +25,10 @@ test("a filter is read as it was written, whatever its values hold", () => {
       all.map(([[, field], value]) => ({ field, value })),
     );
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-test("any other text is refused, and never read as no filter", () => {
+test("any other text is refused, and never read as no filter", async () => {
   const property = fc.property(fc.oneof(text, fc.string()), (filter) => {
     let read: Comparison[];
     try {
@@ -38,7 +38,7 @@ test("any other text is refused, and never read as no filter", () => {
     }
     return read.length > 0 || filter.trim() === "";
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
 test.for([

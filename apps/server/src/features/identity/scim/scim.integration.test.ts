@@ -1,6 +1,6 @@
 // Requests in the shapes that Entra, Okta and Authentik send, against a real server.
 import { newSecret } from "@parley/client";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Company, startCompany } from "../../../../../../tests/harness/company.ts";
 
@@ -253,7 +253,7 @@ test("no body, filter or id fails the server", async () => {
     "Users/1e99",
     "Users/x",
   );
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.constantFrom("POST", "PUT", "PATCH"),
     path,
     body,

@@ -3,7 +3,7 @@ import { createECDH } from "node:crypto";
 import type { DuePush } from "@parley/chat/notifications";
 import type { PushConfig } from "@parley/config";
 import { HttpClient } from "@parley/platform/outgoing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { usableContact } from "./contact.ts";
 import { outcomeOf } from "./outcome.ts";
@@ -44,7 +44,7 @@ test.each([
   expect(outcome(403, headers, body).problem).toContain(`(HTTP 403: ${reason}). Check`);
 });
 
-test("any answer gives one short line without the address, and a delay that is a number", () => {
+test("any answer gives one short line without the address, and a delay that is a number", async () => {
   const bytes = fc.uint8Array().map((all) => Buffer.from(all).toString("latin1"));
   const piece = fc.oneof(bytes, fc.constantFrom(ADDRESS.href, '"reason":"'));
   const text = fc.array(piece, { maxLength: 60, size: "max" }).map((all) => all.join(""));
@@ -54,7 +54,7 @@ test("any answer gives one short line without the address, and a delay that is a
     expect(problem).not.toContain("secret");
     expect(retryAfterMs).toBeGreaterThanOrEqual(0);
   });
-  fc.assert(property, { seed: 1, numRuns: 100 });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
 });
 
 test("a contact that is not on a public domain is replaced, with a warning", () => {

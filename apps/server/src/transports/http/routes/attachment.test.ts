@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { rangeOf } from "./attachment.ts";
 
@@ -12,8 +12,8 @@ test.each([
   ["bytes=-", undefined],
 ])("%s of ten bytes", (header, range) => expect(rangeOf(header, 10)).toEqual(range));
 
-test("no header leads outside the file", () => {
-  fc.assert(
+test("no header leads outside the file", async () => {
+  await fc.assert(
     fc.property(fc.stringMatching(/^bytes=[\d.e]{0,22}-{1,2}\d{0,22}$/), (header) => {
       const [from, to] = rangeOf(header, 10) ?? [0, 10];
       return Number.isInteger(from) && from >= 0 && to <= 10;

@@ -10,7 +10,7 @@ import {
   textIn,
   write,
 } from "@parley/protocol/text";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { closeHistory } from "prosemirror-history";
 import type { Node } from "prosemirror-model";
 import { type EditorState, Selection, TextSelection, type Transaction } from "prosemirror-state";
@@ -343,7 +343,7 @@ const steps = fc.array(
   { maxLength: 40, size: "max" },
 );
 
-test("after any keys, readers see what the editor showed, and the chips are the mentions", () => {
+test("after any keys, readers see what the editor showed, and the chips are the mentions", async () => {
   const property = fc.property(steps, (all) => {
     const typist = new Typist();
     for (const step of all) {
@@ -366,7 +366,7 @@ test("after any keys, readers see what the editor showed, and the chips are the 
     typist.dispatch(tr.setSelection(Selection.atEnd(tr.doc)));
     expect(typist.chips).toBe(typist.mentions);
   });
-  fc.assert(property, { numRuns: 1_000 });
+  await fc.assert(property, { numRuns: 1_000 });
 });
 
 test.each([
@@ -385,14 +385,14 @@ const messages = fc.oneof(
   texts(30).map((body) => ({ body })),
 );
 
-test("opening any message and writing it anew changes nothing that readers see", () => {
+test("opening any message and writing it anew changes nothing that readers see", async () => {
   const property = fc.property(messages, (text) => {
     const { state, message } = new Typist(text);
     state.doc.check();
     expect(seenByReaders(message)).toEqual(seenByReaders(text));
     expect(structureOf(message)).toEqual(structureOf(text));
   });
-  fc.assert(property, { numRuns: 1_000 });
+  await fc.assert(property, { numRuns: 1_000 });
 });
 
 test.each(["a\n\n\n\nb", "- a\n\n\nb", "> a\n\n> b", "a\n\n---\n\nb"])(
@@ -414,7 +414,7 @@ test.each([
   expect(parse(new Typist({ body, exact: true }).message)).toEqual(parse({ body, exact: true }));
 });
 
-test("any draft replaces any other, and a sent message leaves what follows it", () => {
+test("any draft replaces any other, and a sent message leaves what follows it", async () => {
   const property = fc.property(messages, messages, (one, other) => {
     const { state } = new Typist(one);
     const next = toDocument(other);
@@ -422,7 +422,7 @@ test("any draft replaces any other, and a sent message leaves what follows it", 
     const both = new Transform(next.copy(state.doc.content.append(next.content)));
     expect(removeStart(both, state.doc) && both.doc.eq(next)).toBe(true);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 const asCode = (text: string) => `<div style="font-family:monospace;white-space:pre">${text}</div>`;
@@ -448,7 +448,7 @@ test("a paste between two words keeps its words, numbers and line ends, in eithe
     ["a\tb\nc\td", "<table><tr><td>a<td>b<tr><td>c<td>d</table>"],
   );
   const place = fc.constantFrom("", "- ", "1. ", "> ", "x|y\n-|-\n");
-  const property = fc.asyncProperty(
+  const property = fc.property(
     place,
     edge,
     content,
@@ -499,7 +499,7 @@ test("commands are offered only where they would run", () => {
 });
 
 test("a command's arguments stay as they are, when pasted and when opened again", async () => {
-  const property = fc.asyncProperty(texts(8).map(withoutEmoji), async (text) => {
+  const property = fc.property(texts(8).map(withoutEmoji), async (text) => {
     const typist = new Typist().type("/deploy ");
     await typist.paste(text, asCode(text));
     const command = { body: `/deploy ${text}` };
@@ -522,7 +522,7 @@ test.each([SCRIPT, "- a\n  b", "> a", "a\tb\nc\td", "# All\nall:\n\tcc *a*"])(
 
 test("plain text arrives with every character", async () => {
   const pasted = fc.oneof(fc.constantFrom(SCRIPT, "- 5 °C", "> 50 %"), texts(20).map(withoutEmoji));
-  const property = fc.asyncProperty(pasted, async (text) => {
+  const property = fc.property(pasted, async (text) => {
     const typist = new Typist();
     await typist.paste(text);
     expect(toText(typist.state.doc.content, "typed")).toBe(text);

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { childrenOf, parse, type Syntax, textIn, write } from "@parley/protocol/text";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { outsideData } from "../../../../../../tests/harness/outside-data.ts";
 import { leftOutText, readClipboard } from "./clipboard.ts";
@@ -307,7 +307,7 @@ describe("any clipboard", () => {
     return ["strong", "em", "del", "code", "a"].includes(node.kind) ? text : `\n${text}\n`;
   }
 
-  test("keeps every word and line of its plain text, in order", () => {
+  test("keeps every word and line of its plain text, in order", async () => {
     let formatted = 0;
     const property = fc.property(fc.array(piece, { minLength: 2, maxLength: 6 }), (pieces) => {
       const text = pieces.map(({ textGap }, at) => `w${at}${textGap}`).join("");
@@ -323,7 +323,7 @@ describe("any clipboard", () => {
         if (textGap === "\n") expect(gaps[at]).toContain("\n");
       if (show(tree) !== show(parse({ body: text }))) formatted += 1;
     });
-    fc.assert(property, { numRuns: 2_000 });
+    await fc.assert(property, { numRuns: 2_000 });
     // Always taking the plain text would pass, too.
     expect(formatted).toBeGreaterThan(300);
   });

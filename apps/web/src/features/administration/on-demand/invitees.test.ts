@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { findProblems, withProposedUsernames } from "./invitee-checks.ts";
 import { inviteesIn } from "./invitees.ts";
@@ -90,7 +90,7 @@ test("corrections are checked too", () => {
   ]);
 });
 
-test("no address is lost, whatever surrounds it", () => {
+test("no address is lost, whatever surrounds it", async () => {
   const noise = fc.array(fc.constantFrom(..."@.,;:<>()[]|'\" \n\t", "Ida", "Email"), {
     maxLength: 4,
   });
@@ -98,7 +98,7 @@ test("no address is lost, whatever surrounds it", () => {
     const shown = rows(gaps.map((gap, at) => `${gap.join("")} p${at}@x.org `).join("")).join();
     for (const at of gaps.keys()) expect(shown).toContain(`p${at}@x.org`);
   });
-  fc.assert(property, { numRuns: 1_000 });
+  await fc.assert(property, { numRuns: 1_000 });
 });
 
 test("a repeated heading gives nobody their manager's address", () => {

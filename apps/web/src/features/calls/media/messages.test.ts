@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseAnnouncement, parseSignal } from "./messages.ts";
 
@@ -27,11 +27,11 @@ test.for([
   expect(parseSignal(JSON.stringify({ ...offer, ...change }))).toBeUndefined();
 });
 
-test("no text makes a parser throw", () => {
+test("no text makes a parser throw", async () => {
   const damaged = fc
     .dictionary(fc.constantFrom("kind", "generation", "sdp", "isMuted"), fc.jsonValue())
     .map((change) => JSON.stringify({ ...offer, ...change }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.string(), fc.json(), damaged), (text) => {
       parseSignal(text);
       parseAnnouncement(text);

@@ -38,6 +38,8 @@ export const CHAT_METHODS: readonly Method[] = [
       username: USED,
       metadata: USED,
       mrkdwn: USED,
+      unfurl_app_links: NO_EFFECT,
+      current_draft_last_updated_ts: NO_EFFECT,
     },
     async (call) => {
       const roomId = await roomToPostIn(call, call.args.channel);
@@ -49,7 +51,7 @@ export const CHAT_METHODS: readonly Method[] = [
 
   method(
     "chat.postEphemeral",
-    { ...CONTENT, ...ICONS, user: USED, thread_ts: USED, username: NO_EFFECT },
+    { ...CONTENT, ...ICONS, user: USED, thread_ts: USED, username: NO_EFFECT, metadata: NO_EFFECT },
     async (call) => {
       const { bots, caller, args } = call;
       await bots.becomeCurrent(caller);
@@ -69,7 +71,14 @@ export const CHAT_METHODS: readonly Method[] = [
   // What is left out stays, except that a new text removes the blocks.
   method(
     "chat.update",
-    { ...CONTENT, ts: USED, metadata: USED, file_ids: USED, reply_broadcast: NO_EFFECT },
+    {
+      ...CONTENT,
+      ts: USED,
+      metadata: USED,
+      file_ids: USED,
+      reply_broadcast: NO_EFFECT,
+      unfurled_attachments: NO_EFFECT,
+    },
     async (call) => {
       const { args } = call;
       const post = await namedPost(call, args.ts);

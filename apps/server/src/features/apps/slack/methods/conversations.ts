@@ -159,14 +159,18 @@ const RANGE = {
 export const CONVERSATION_METHODS: readonly Method[] = [
   method("conversations.list", LISTED, (call) => listRooms(call, { withOthers: mayJoin(call) })),
 
-  method("users.conversations", { ...LISTED, user: USED }, async (call) => {
-    const { bots, caller, args } = call;
-    await bots.becomeCurrent(caller);
-    const { accountId } = isAbsent(args.user) ? caller.identity : requiredPerson(call, args.user);
-    if (accountId === caller.identity.accountId) return await listRooms(call);
-    checkScope(caller.identity, BotScope.BOT_SCOPE_PEOPLE);
-    return await listRooms(call, { withOthers: mayJoin(call), memberId: accountId });
-  }),
+  method(
+    "users.conversations",
+    { ...LISTED, user: USED, exclude_muted: NO_EFFECT },
+    async (call) => {
+      const { bots, caller, args } = call;
+      await bots.becomeCurrent(caller);
+      const { accountId } = isAbsent(args.user) ? caller.identity : requiredPerson(call, args.user);
+      if (accountId === caller.identity.accountId) return await listRooms(call);
+      checkScope(caller.identity, BotScope.BOT_SCOPE_PEOPLE);
+      return await listRooms(call, { withOthers: mayJoin(call), memberId: accountId });
+    },
+  ),
 
   method(
     "conversations.info",

@@ -13,6 +13,7 @@ import { idOf, numberOf } from "../ids.ts";
 import { fileOf } from "../objects.ts";
 import { postSource, roomToPostIn } from "../posting.ts";
 import { urlWith } from "../tickets.ts";
+import { ICONS } from "./chat.ts";
 
 export const FILE_METHODS: readonly Method[] = [
   method(
@@ -48,7 +49,16 @@ export const FILE_METHODS: readonly Method[] = [
   // Without a channel, the files stay unsent until a message names them.
   method(
     "files.completeUploadExternal",
-    { files: USED, channel_id: USED, thread_ts: USED, initial_comment: USED, blocks: USED },
+    {
+      ...ICONS,
+      files: USED,
+      channel_id: USED,
+      channels: USED,
+      thread_ts: USED,
+      initial_comment: USED,
+      blocks: USED,
+      username: NO_EFFECT,
+    },
     async (call) => {
       const { args } = call;
       const fileIds = listOf(args.files).map(({ id }) => textOf(id));
