@@ -41,8 +41,9 @@ const VARIABLES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       "What `parley cluster init-pod` restores without `--restore`: a backup's address, and perhaps `--identity FILE`.",
   },
   Buckets: {
-    "AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN":
+    "AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY":
       "The bucket's keys, unless a file with credentials is configured.",
+    AWS_SESSION_TOKEN: "Refused beside those keys, because Parley needs a permanent key.",
     AWS_SHARED_CREDENTIALS_FILE:
       "The file with the keys otherwise. The default is `~/.aws/credentials`.",
     AWS_PROFILE: "The section of that file. The default is `default`.",
