@@ -38,10 +38,13 @@ const literal: Texts = fc.oneof(
   listOf(oneOf("~$5|~€10|~20"), "-|–|/| to "),
   oneOf("长*宽*高|总价=单价*数量*折扣"),
 );
-const LITERALS = await draw(
+/** In each, one star looks like the start of a phrase, and a later one like its end. */
+const RARE = ["(**/dist/**) and a**b", "(**/dist/**, **/dist/**)", "3元*(a+b) and old*"];
+const DRAWN = await draw(
   some(fc.oneof(literal, literal, word), 3).map((parts) => `see ${parts.join(" and ")}`),
   IS_SOAK ? 20_000 : 1_500,
 );
+const LITERALS = [...RARE, ...DRAWN];
 
 const ROUTES: Record<string, (text: string) => string> = {
   CommonMark: (text) => shownOf(write(fromCommonMark(text))),
@@ -97,6 +100,8 @@ describe.for(Object.entries(ROUTES))("%s", ([name, convert]) => {
     "这是*重点*内容",
     "这是**重点**内容",
     "使用**API**时",
+    "使用*API*时",
+    "第3步*重点*内容",
     "**API**를",
     "un**believ**able",
   ])("%s is formatted without spaces", (text) =>

@@ -22,6 +22,7 @@ const CONTEXT = 64;
 /** Holds a letter with its accents. */
 const NEAR = 4;
 const DIGIT = /\p{N}/u;
+const ENDS_TERM = /^[,;\p{Pe}]/u;
 
 /** What the run of one sign from `start` to before `end` may do. */
 export function rolesOfMarks(text: string, start: number, end: number): Roles {
@@ -62,9 +63,11 @@ function closesWithinWord(run: Run): boolean {
   return !DIGIT.test(letterAfter) && /(?<!\S)\*\p{L}{2,}$/u.test(before);
 }
 
-/** In a script without spaces, only a digit, a lone letter or an `=` tells it from emphasis. */
+/** In a script without spaces, only a number, a lone letter or an `=` tells it from emphasis. */
 function isProduct({ before, after, letterBefore, letterAfter }: Run): boolean {
   if (DIGIT.test(letterBefore + letterAfter)) return true;
+  // A number with its unit, times a term in another script, as in `3元*n`.
+  if (/\d\p{L}$/u.test(before) && !UNSPACED.test(letterAfter)) return true;
   return (
     /$(?<=(?:\*\p{L}|=[\p{L}\p{N}*]*))/u.test(before) || /^(?:\p{L}\*|[\p{L}\p{N}*]*=)/u.test(after)
   );
@@ -78,13 +81,14 @@ function beginsPhrase({ marks, before, after }: Run): boolean {
   if (/[\w*][,./=-]$/.test(near) && /^[,;./=]/.test(after) && !/\*\/$/.test(near)) return false;
   // Within a path or a dotted name. The slash of `*a*/*b*` parts two formats.
   const isInName = /(?:(?<![*_~])\/|\w\.|\\)$/.test(near);
-  if (isInName && marks.length === 1) return false;
+  if (isInName && (marks.length === 1 || ENDS_TERM.test(after))) return false;
   if (marks[0] !== "*") return true;
   if (/^([./])(?:[^\s*]*\1)?\*/.test(after)) return false;
   if (marks.length > 1) return true;
   const leavesBrackets = /[([]$/.test(near) && /^[^*()[\]]*[)\]]/.test(after);
   const followsTerm = /$(?<=\)|\w\[\w*\])/.test(before);
-  return !leavesBrackets && !followsTerm && !/^(?:[,;\p{Pe}]|\.[\p{L}\p{N}*]|\/\d)/u.test(after);
+  if (leavesBrackets || followsTerm || ENDS_TERM.test(after)) return false;
+  return !/^(?:\.[\p{L}\p{N}*]|\/\d)/u.test(after);
 }
 
 function endsPhrase({ marks, before, after }: Run): boolean {
