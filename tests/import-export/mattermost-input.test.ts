@@ -207,7 +207,8 @@ test("with any value in any field, the rest arrives, and a second run adds nothi
     minLength: 6,
   });
   const property = fc.property(changes, async (pairs) => {
-    const values = new Map(pairs);
+    // Copies, since a value may be put inside the same one.
+    const values = new Map(pairs.map(([at, value]) => [at, structuredClone(value)]));
     let count = 0;
     const changed = lines.map((one) =>
       JSON.stringify(one, (_, value) => (values.has(++count) ? values.get(count) : value)),
