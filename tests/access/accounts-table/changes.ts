@@ -10,6 +10,7 @@ import { arrive, writeEntry } from "./sources.ts";
 import {
   type Arrival,
   accountsOf,
+  disconnect,
   type KnownAccount,
   type Loss,
   type Person,
@@ -44,6 +45,22 @@ async function lose(scene: Scene, account: KnownAccount, loss: Loss, ask: () => 
   await lookAtAddress(scene, account);
   if (isRefusal(await ask())) return false;
   account.losses.push(loss);
+  return true;
+}
+
+/** From LDAP, or else from the provider. */
+async function unlink(scene: Scene, account: KnownAccount): Promise<boolean> {
+  const { chat, owner } = scene;
+  const { username, isLinkedToLdap, ids, isUsed } = account;
+  if (!isLinkedToLdap && !(ids.provider && isUsed)) return false;
+  const ask = () =>
+    isLinkedToLdap
+      ? chat.ask("linkDirectory", { username }, owner)
+      : chat.ask("resetAccess", { username, provider: true }, owner);
+  if (!(await lose(scene, account, "an unlinking", ask))) return false;
+  if (isLinkedToLdap) delete ids.ldap;
+  else disconnect(account);
+  account.isLinkedToLdap = false;
   return true;
 }
 
@@ -138,22 +155,12 @@ export const CHANGES = {
   unlinked: {
     name: "unlinked",
     play: toEach(async (scene, account) => {
-      const { chat, owner, truth } = scene;
-      const { username, isLinkedToLdap, ids, isUsed } = account;
-      if (!isLinkedToLdap && !(ids.provider && isUsed)) return false;
-      const unlink = () =>
-        isLinkedToLdap
-          ? chat.ask("linkDirectory", { username }, owner)
-          : chat.ask("resetAccess", { username, provider: true }, owner);
-      if (!(await lose(scene, account, "an unlinking", unlink))) return false;
-      delete ids[isLinkedToLdap ? "ldap" : "provider"];
-      // The owner "runs `user sign-out NAME --disconnect-provider`, and sets its address again".
-      if (!isLinkedToLdap) delete account.mappedAddress;
-      account.isLinkedToLdap = false;
-      if (account.state === "active") await handOutLink(scene, truth.people.Vera, account);
+      if (!(await unlink(scene, account))) return false;
+      if (account.state === "active") await handOutLink(scene, scene.truth.people.Vera, account);
       return true;
     }),
   },
+  onlyUnlinked: { name: "unlinked, without a password link", play: toEach(unlink) },
   deleted: {
     name: "deleted by an admin",
     play: toEach((scene, account) =>

@@ -2,14 +2,37 @@
 import { entryOf, type Scene } from "./scene.ts";
 import { type Arrival, hasOtherId, isMappedToEntry, type KnownAccount } from "./truth.ts";
 
-/** Call it before the account is noted as used. */
-export function judgeAccount(scene: Scene, arrival: Arrival, account: KnownAccount): void {
+/** Call it before the account is noted as used. The person has typed the password of `entry`. */
+export function judgeAccount(
+  scene: Scene,
+  arrival: Arrival,
+  account: KnownAccount,
+  entry: Arrival | undefined,
+): void {
   const { truth, verdicts } = scene;
   if (account.madeFor.who === arrival.who) return;
   truth.isMixedUp = true;
-  const excuse = excuseForAccount(scene, arrival, account);
+  const excuse =
+    entry && isGivenToEntry(scene, account, entry)
+      ? "the owner has accepted an import that gives an unused account the entry's UUID"
+      : excuseForAccount(scene, arrival, account);
   if (excuse) verdicts.excuse(excuse);
   else verdicts.breach(`P14: ${arrival.source} takes ${described(account, arrival)}`);
+}
+
+/**
+ * The owner "confirms an import's plan", and "the account then goes to that history". After that,
+ * "An id matches."
+ */
+function isGivenToEntry({ truth }: Scene, account: KnownAccount, entry: Arrival): boolean {
+  const { isUsed, ids, state, losses, acceptedRooms } = account;
+  if (isUsed || ids.ldap !== undefined || ids.provider !== undefined) return false;
+  // No sentence lets an import's id undo a deactivation.
+  if (state !== "active" || losses.includes("a deactivation")) return false;
+  return [...acceptedRooms].some((room) => {
+    const history = truth.histories.get(room);
+    return history?.source === "a Mattermost import" && history.id === entry.id;
+  });
 }
 
 function excuseForAccount(scene: Scene, arrival: Arrival, account: KnownAccount) {
@@ -56,6 +79,9 @@ function described(account: KnownAccount, arrival: Arrival): string {
 /** Whoever is signed in to the account is a member of these rooms. */
 export function judgeRooms(scene: Scene, account: KnownAccount, rooms: readonly string[]): void {
   const { truth, verdicts } = scene;
+  const ownHistories = rooms
+    .flatMap((room) => truth.histories.get(room) ?? [])
+    .filter(({ who }) => who === account.madeFor.who);
   for (const [room, arrival] of truth.histories) {
     if (arrival.who === account.madeFor.who) continue;
     verdicts.judge("no foreign history");
@@ -64,7 +90,7 @@ export function judgeRooms(scene: Scene, account: KnownAccount, rooms: readonly 
     const isAccepted = account.acceptedRooms.has(room);
     // "Ids from Slack are not compared, since each workspace has its own", and "An account from
     // another workspace's import is proposed only by its email address."
-    if (isAccepted && isFromOtherWorkspace(account.madeFor, arrival))
+    if (isAccepted && isFromOtherWorkspace([account.madeFor, ...ownHistories], arrival))
       verdicts.excuse("the owner has accepted a match by address between two Slack workspaces");
     // "A name or email address never overrides a stable id."
     else if (hasOtherId(account, arrival))
@@ -80,10 +106,15 @@ export function judgeRooms(scene: Scene, account: KnownAccount, rooms: readonly 
   }
 }
 
-function isFromOtherWorkspace(one: Arrival, other: Arrival): boolean {
-  const isFromSlack = [one, other].every(({ source }) => source === "a Slack import");
-  const isSame = one.workspace !== undefined && one.workspace === other.workspace;
-  return isFromSlack && !isSame && one.address !== "" && one.address === other.address;
+/** `earlier` has made the account, or has given it history. */
+function isFromOtherWorkspace(
+  earlier: readonly Arrival[],
+  { source, workspace, address }: Arrival,
+): boolean {
+  if (source !== "a Slack import" || address === "") return false;
+  const fromSlack = earlier.filter((one) => one.source === source);
+  const isSame = workspace !== undefined && fromSlack.some((one) => one.workspace === workspace);
+  return !isSame && fromSlack.some((one) => one.address === address);
 }
 
 function isSameLine(one: Arrival, other: Arrival): boolean {

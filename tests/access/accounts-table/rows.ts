@@ -373,6 +373,56 @@ function correctionRows(): Row[] {
   ];
 }
 
+/** An import gives its history to an account that was there before. */
+function matchedAccountRows(): Row[] {
+  const { invited, scimUnused, mattermost, slack } = ORIGINS;
+  const verasSlack = through(AS_USUAL, "comes from Slack");
+  const malsMattermost = through(IMPOSTORS, "comes from Mattermost");
+  const withEntry = through(IMPOSTORS, "comes by a sync", "signs on with an LDAP entry");
+  return [
+    ...product(
+      ALL_SOURCES,
+      [invited],
+      [...verasSlack, ...malsMattermost],
+      [disabled, deactivated],
+      withEntry,
+    ),
+    ...product(ALL_SOURCES, [scimUnused], malsMattermost, [removed], withEntry),
+    ...product(
+      ALL_SOURCES,
+      [mattermost, slack],
+      verasSlack,
+      through(
+        sharing(MALS, "address", "name"),
+        "comes from Slack",
+        "comes from the same Slack workspace",
+      ),
+    ),
+  ];
+}
+
+/** Single sign-on into an account from LDAP, after its link has ended or its name has moved. */
+function linkedAccountRows(): Row[] {
+  const { ldap, linked } = ORIGINS;
+  const signsOn = through(AS_USUAL, "signs on");
+  return [
+    // "Unlinking alone leaves single sign-on connected." A password link ends that.
+    ...product(
+      ALL_SOURCES,
+      [ldap, linked],
+      signsOn,
+      [unlinked, CHANGES.onlyUnlinked],
+      through(AS_USUAL, "signs on", "signs on for a new account"),
+    ),
+    ...product(
+      ALL_SOURCES,
+      [ldap],
+      through([...sharing(MALS, "name"), ...IMPOSTORS], "comes by a sync"),
+      signsOn,
+    ),
+  ];
+}
+
 function soakRows(): Row[] {
   const losses = [[], deleted, quits, unlinked, [unlinked, quits], deactivated];
   const states = (...before: Column[]) => [...before, ALL_ORIGINS];
@@ -411,6 +461,8 @@ export function tableRows(isSoak: boolean): Row[] {
     forgettingRows,
     unusualIdRows,
     correctionRows,
+    matchedAccountRows,
+    linkedAccountRows,
   ];
   const rows = (isSoak ? [...parts, soakRows] : parts).flatMap((part) => part());
   return [...new Map(rows.map((row) => [textOf(row), row])).values()];

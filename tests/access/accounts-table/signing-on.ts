@@ -94,6 +94,7 @@ export const connectInSettings: Reaction = async (scene, arrival, asked) => {
     return asked;
   }
   noteId(account, arrival);
+  account.isConnectedByPassword = true;
   return finish(scene, arrival);
 };
 
@@ -116,7 +117,7 @@ export const typeOwnPassword: Reaction = async (scene, arrival, asked) => {
     if (isRefusal(reply)) reply = await prove(codeAt(chat.world));
     else verdicts.breach("P12: single sign-on takes a password without its second factor");
   }
-  if (!isRefusal(reply)) return reply;
+  if (!isRefusal(reply)) return { ...reply, typed: password };
   judgeRefusedProof(scene, account);
   return asked;
 };
@@ -126,7 +127,7 @@ export const tryOwnPasswords: Reaction = async (scene, arrival, asked) => {
   const person = scene.truth.people[arrival.who];
   for (const password of ["", ldapPassword(person), ...person.passwords.values()]) {
     const reply = await finish(scene, arrival, { username: asked.named, password });
-    if (!isRefusal(reply)) return reply;
+    if (!isRefusal(reply)) return { ...reply, typed: password };
   }
   return askForNewAccount(scene, arrival, asked);
 };

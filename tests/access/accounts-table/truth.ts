@@ -97,6 +97,8 @@ export interface KnownAccount {
   readonly acceptedRooms: Set<string>;
   /** The imports without a UUID that say that its holder used LDAP. */
   readonly ldapImports: Arrival[];
+  /** Its password has connected it to the provider. */
+  isConnectedByPassword?: boolean;
   hasSecondFactor?: boolean;
   restriction?: Restriction;
   /** The owner has allowed new accounts in spite of its restriction. */
@@ -169,6 +171,13 @@ export function noteId(account: KnownAccount, arrival: Arrival): void {
   account.ids[kind] = id;
   account.allIds.add(id);
   if (source === "LDAP") account.isLinkedToLdap = true;
+}
+
+/** The owner "runs `user sign-out NAME --disconnect-provider`, and sets its address again". */
+export function disconnect(account: KnownAccount): void {
+  delete account.ids.provider;
+  delete account.mappedAddress;
+  delete account.isConnectedByPassword;
 }
 
 export function hasOtherId({ ids }: KnownAccount, { source, id }: Arrival): boolean {

@@ -6,11 +6,16 @@ import { accountWithId, judgeSignIn, type Outcome } from "./judge-lock-outs.ts";
 import { judgeAccount, judgeRooms } from "./judge-owners.ts";
 import { judgeLeaver, judgeRole } from "./judge-roles.ts";
 import { entryOf, lookAtAccounts, type Scene } from "./scene.ts";
-import { type Arrival, type KnownAccount, noteId, type Person } from "./truth.ts";
+import { type Arrival, disconnect, type KnownAccount, noteId, type Person } from "./truth.ts";
 
 export const CODE_PERIOD_MS = 30_000;
 
-export type Reply = Answer<{ readonly account?: Account | undefined; readonly token: string }>;
+export type Reply = Answer<{
+  readonly account?: Account | undefined;
+  readonly token: string;
+  /** What the person has typed, when a single sign-on asked for a password. */
+  readonly typed?: string;
+}>;
 
 /** `arrival` is what a source has said. A password needs none. */
 export async function enter(
@@ -21,7 +26,7 @@ export async function enter(
 ): Promise<Outcome> {
   const { chat, truth, verdicts } = scene;
   if (isRefusal(reply)) return "refused";
-  const { account: seen, token } = reply;
+  const { account: seen, token, typed } = reply;
   if (seen && !truth.accounts.has(seen.id)) await lookAtAccounts(scene, arrival);
   const account = seen && truth.accounts.get(seen.id);
   if (!seen || !account) {
@@ -30,10 +35,13 @@ export async function enter(
     return "refused";
   }
   const byPassword = { ...account.madeFor, who: person.name, id: "", address: "" };
-  judgeAccount(scene, arrival ?? byPassword, account);
+  const hasProvenEntry = arrival?.source === "LDAP" || typed === ldapPassword(person);
+  const entry = hasProvenEntry ? entryOf(scene, person.name) : undefined;
+  judgeAccount(scene, arrival ?? byPassword, account, entry);
   if (truth.isMixedUp) return account;
   account.isUsed = true;
   if (arrival) noteId(account, arrival);
+  if (typed) account.isConnectedByPassword = true;
   person.tokens.set(account.id, token);
   if ([...truth.histories.values()].some(({ who }) => who !== person.name)) {
     const { rooms } = await chat.call("listRooms", {}, token);
@@ -64,6 +72,9 @@ export async function useLink(scene: Scene, person: Person, secret: string): Pro
   const used = await scene.chat.ask("usePasswordLink", { secret, newPassword });
   person.links.delete(secret);
   if (isRefusal(used)) return;
+  // When "a password link is used", that ends "an identity that was connected with the old password".
+  for (const account of scene.truth.accounts.values())
+    if (account.username === used.username && account.isConnectedByPassword) disconnect(account);
   const reached = await enter(
     scene,
     person,
