@@ -34,6 +34,19 @@ function withoutTomLee(meaning: unknown): unknown {
   return { ...rest, mentions: mentions?.filter((username) => username !== "bob.lee") };
 }
 
+/** One of the last two stars closed an earlier format, and the link took the other. */
+function hasFreedLastStar({ text, before, after }: Difference): boolean {
+  const spansOf = (meaning: unknown) =>
+    (meaning as { parts?: { spans: { url: string; bold: boolean }[] }[] }).parts?.flatMap(
+      ({ spans }) => spans,
+    ) ?? [];
+  return [...text.matchAll(/\*\*(https:\/\/[^\s*]+)\*\*/g)].some(
+    ([, address]) =>
+      spansOf(before).some(({ url }) => url === `${address}*`) &&
+      spansOf(after).some(({ url, bold }) => url === address && bold),
+  );
+}
+
 /** Wrong results of the last release. A new meaning for input that was read rightly is none. */
 export const CORRECTIONS: readonly Change[] = [
   {
@@ -70,7 +83,8 @@ export const CORRECTIONS: readonly Change[] = [
   {
     documentedAs: "`**https://example.org**`",
     readers: [slackTexts],
-    covers: ({ before }) => /"url":"[^"]*\*\*\/?"/.test(JSON.stringify(before)),
+    covers: (one) =>
+      /"url":"[^"]*\*\*\/?"/.test(JSON.stringify(one.before)) || hasFreedLastStar(one),
   },
   {
     documentedAs: "a backslash of a pattern or a formula",
