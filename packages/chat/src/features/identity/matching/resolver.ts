@@ -24,7 +24,7 @@ import {
   isManagedByDirectory,
 } from "../stores/identities.ts";
 import { hasOwnerSetEmailSinceLinking, mailboxOf } from "../stores/mail-store.ts";
-import { isProvisionalGuest } from "../stores/origins.ts";
+import { isProvisionalGuest, originOf } from "../stores/origins.ts";
 import { type IdSource, idsOf, type StoredId } from "./ids.ts";
 import {
   findHolders,
@@ -96,7 +96,8 @@ function stillMatches(rows: Rows, person: Person, { source, state, account }: Ho
   // An id of SCIM's own, such as a nickname, may have been given to a newcomer.
   if (state === "deleted" && person.source === "scim")
     return !account.linked && directoryUsesProviderIds(rows);
-  return true;
+  // An import's match may be wrong, so its id must not undo a deactivation by SCIM (P13).
+  return state !== "imported" || !originOf(rows, account.id).offByDirectory;
 }
 
 function resolveLink(rows: Rows, person: Person, account: AccountRow): Resolution {

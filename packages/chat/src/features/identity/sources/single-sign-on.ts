@@ -133,9 +133,10 @@ async function provenAccount(
 ): Promise<ProvenAccount | undefined> {
   if (!username) return undefined;
   refuseOversizedPassword(password);
-  const name = await resolveSignInName(node, username, caller);
+  // It names an account, so a namesake's entry in LDAP must not be tried.
+  const { usernameKey, throttleKey } = await resolveSignInName(node, username, caller);
   const { accountId, credentialsRevision } = await node.credentials.verify(
-    name,
+    { usernameKey, throttleKey },
     [password],
     caller,
   );

@@ -28,7 +28,7 @@ import { accountDeactivated, checkRank } from "../../../../validation/checks.ts"
 import { cachedTeam, mayUsePassword } from "../../../shared/team-store.ts";
 import { refuseOversizedPassword } from "../../credentials/sign-ins.ts";
 import { type Arrival, conflictError } from "../../matching/resolution.ts";
-import { isManaged, isMappedByOwner, resolve } from "../../matching/resolver.ts";
+import { isManaged, resolve } from "../../matching/resolver.ts";
 import { DIRECTORY_IDS, directoryFailed } from "../../stores/directory-store.ts";
 import { Source } from "../../stores/origins.ts";
 import { texts } from "../../texts.ts";
@@ -135,8 +135,8 @@ export const signOnOutcome = internalRead("signOnOutcome", (rows, arrival: SignO
   const byId = resolve(rows, { ...arrival, email: "", unverifiedEmail: undefined });
   const byEmail = kind === "adopted" && byId.kind !== "adopted" ? account : undefined;
   const row = byEmail?.inDirectory ? rows.db.get(DIRECTORY_IDS.byKey, byEmail.id) : undefined;
-  const isUnclaimed =
-    byEmail && !isInUse(byEmail) && !isManaged(rows, byEmail) && !isMappedByOwner(rows, byEmail);
+  // The owner's mapping is no exception, since an import sets addresses in the owner's name too.
+  const isUnclaimed = byEmail && !isInUse(byEmail) && !isManaged(rows, byEmail);
   return {
     needsLdapLookup:
       kind !== "known" && !(byId.kind === "adopted" && isManaged(rows, byId.account)),
