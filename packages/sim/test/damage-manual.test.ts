@@ -5,6 +5,7 @@ import type { Blow } from "../src/damage-search/damage.ts";
 import { HISTORIES } from "../src/damage-search/histories.ts";
 import { judge } from "../src/damage-search/judge.ts";
 import {
+  EARLIER_LOSS,
   EXCUSES,
   type Expectation,
   expectationFor,
@@ -12,12 +13,12 @@ import {
 } from "../src/damage-search/manual.ts";
 import { record } from "../src/damage-search/recording.ts";
 import type { Incident } from "../src/damage-search/rig/ledger.ts";
-import { everyState } from "../src/damage-search/states.ts";
+import { everyState, type State } from "../src/damage-search/states.ts";
 
 const MANUAL = new URL("../../../docs/reference/damaged-disks.md", import.meta.url);
 
 /** After a power cut, with the oldest chat files. Each blow is like "n1 flip 4". */
-async function expected(history: keyof typeof HISTORIES, ...blows: string[]): Promise<Expectation> {
+async function damaged(history: keyof typeof HISTORIES, blows: readonly string[]): Promise<State> {
   const recording = await record(HISTORIES[history], "power cut");
   const servers = recording.servers.map((server) => ({
     ...server,
@@ -32,10 +33,14 @@ async function expected(history: keyof typeof HISTORIES, ...blows: string[]): Pr
     chatIndex: server.machine.chat.durableIndex,
     isChatLost: false,
   }));
-  return expectationFor({ recording, servers, weight: 1 });
+  return { recording, servers, weight: 1 };
 }
 
-const SENTENCES = Object.entries({ ...EXCUSES, ...OTHER_WORDS });
+async function expected(history: keyof typeof HISTORIES, ...blows: string[]): Promise<Expectation> {
+  return expectationFor(await damaged(history, blows));
+}
+
+const SENTENCES = Object.entries({ ...EXCUSES, ...OTHER_WORDS, earlier: EARLIER_LOSS });
 
 test.each(SENTENCES)("the manual has the sentence for: %s", (_, sentence) => {
   expect(readFileSync(MANUAL, "utf8")).toContain(sentence);
@@ -55,7 +60,7 @@ test.each([
   expect(await expected(history, ...blows)).toMatchObject({ excuse, firstMissing });
 });
 
-test("a loss without a trace excuses no earlier entry, no other disk, and no crash", async () => {
+test("a loss without a trace excuses no entry that was committed before, no other disk, and no crash", async () => {
   const expectation = await expected("unnoted", "n2 zero 5");
   const verdictOn = (kind: Incident["kind"], id: number, index: number) => {
     const incident: Incident = { kind, id, index, detail: "" };
@@ -67,6 +72,32 @@ test("a loss without a trace excuses no earlier entry, no other disk, and no cra
   expect(verdictOn("wiped", 1, 0)).toBe("a server stops");
   expect(verdictOn("crash", 2, 0)).toBe("a server stops");
 });
+
+test.each([
+  // n2 and n3 can't tell this from a crash before entry 5, which would leave entry 4 uncommitted.
+  ["figure-8", ["n2 zero 5"], [1], [4]],
+  ["figure-8", ["n2 zero 5", "n1 flip 5"], [], [4]],
+  // n1 turns up in time, and its log can be put together.
+  ["figure-8", ["n2 zero 5"], [], []],
+  ["figure-8", ["n2 zero 5"], [2], []],
+  ["figure-8", ["n2 zero 5"], [3], []],
+  ["figure-8", ["n2 zero 5", "n1 flip 4"], [], []],
+  // No readable log has another entry 4.
+  ["figure-8", ["n2 zero 5", "n2 flip 4", "n3 flip 4"], [1], []],
+  ["unnoted", ["n2 zero 5"], [1], []],
+  // The damage has left a trace.
+  ["figure-8", ["n2 flip 5"], [1], []],
+] as const)(
+  "%s with %j and %j late may lose, before entry 5: %j",
+  async (history, blows, late, lost) => {
+    const expectation = expectationFor(await damaged(history, blows), late);
+    const isExcused = (index: number): boolean => {
+      const incident: Incident = { kind: "loss", id: 3, index, detail: "" };
+      return judge(expectation, { progress: "nowhere", incident, problems: [] }) === "not judged";
+    };
+    expect([1, 2, 3, 4].filter(isExcused)).toEqual(lost);
+  },
+);
 
 test("the states that are tried stand for all 4,096 patterns in three logs of four", async () => {
   const recording = await record(HISTORIES["one-term"], "kill");

@@ -62,6 +62,7 @@ const TERMS = [
     faultsMax: 2,
     orders: ["together", "majorities", "majorities and kills"],
   }),
+  family("terms/figure-8/zeros", { ...LATE, blows: ["zero"], fromIndex: 5 }),
   family("terms/unnoted", { ...BOTH_BLOWS, ...MIXED_CHATS, fromIndex: 4, faultsMax: 2 }),
   family("terms/unnoted/late", {
     blows: ["zero"],

@@ -66,12 +66,15 @@ function asksForBackup({ id, detail }: Incident, { isLone, otherWords }: Expecta
 
 /**
  * After a loss without a trace, a peer may expose that disk, or the lost writes may be lost for
- * good, so that a server which has them diverges. Earlier entries are safe, and nobody crashes.
+ * good, so that a server which has them diverges. Earlier entries are safe, unless only those
+ * writes had committed them. Nobody crashes.
  */
-function isExcused({ kind, id, index = 0 }: Incident, { tracelessFrom }: Expectation): boolean {
+function isExcused({ kind, id, index = 0 }: Incident, expected: Expectation): boolean {
+  const { tracelessFrom, replaceable } = expected;
   if (kind === "wiped") return tracelessFrom.has(id);
   if (kind === "diverged") return tracelessFrom.size > 0;
-  return kind === "loss" && index >= Math.min(...tracelessFrom.values());
+  if (kind !== "loss") return false;
+  return index >= Math.min(...tracelessFrom.values()) || replaceable.includes(index);
 }
 
 export function isFailure(verdict: Verdict): boolean {

@@ -27,6 +27,10 @@ export const OTHER_WORDS = {
     "If those servers have all dropped the newer leader's first entry from their logs, the former leader may name a later entry than the first missing one.",
 } as const;
 
+/** The one that lets a loss reach back before the write that vanished. */
+export const EARLIER_LOSS =
+  "That includes an earlier entry that was committed only together with the lost write. Without that write, the server may vote for a log that has another entry in its place.";
+
 export type Excuse = keyof typeof EXCUSES;
 
 export interface Expectation {
@@ -38,6 +42,8 @@ export interface Expectation {
   readonly otherWords: Readonly<Record<keyof typeof OTHER_WORDS, readonly number[]>>;
   /** For each server that has lost writes without a trace, the first entry in them. */
   readonly tracelessFrom: ReadonlyMap<number, number>;
+  /** The earlier entries of which EARLIER_LOSS speaks. */
+  readonly replaceable: readonly number[];
   readonly areAcknowledgedReadable: boolean;
   readonly isLone: boolean;
 }
@@ -54,7 +60,8 @@ interface Voter {
   readonly givenUp: readonly LogPosition[];
 }
 
-export function expectationFor(state: State): Expectation {
+/** The `late` servers start only after the others' wait after a power cut. */
+export function expectationFor(state: State, late: readonly number[] = []): Expectation {
   const { electorates, ledger, removed } = state.recording;
   const waits = electorates.map((ids) => reasonToWait(state, ids)).filter((wait) => !!wait);
   const tracelessFrom = tracelessLosses(state);
@@ -73,6 +80,10 @@ export function expectationFor(state: State): Expectation {
         .map(({ id }) => id),
     },
     tracelessFrom,
+    replaceable: state.servers.flatMap((server) => {
+      const lostFrom = tracelessFrom.get(server.id);
+      return lostFrom === undefined ? [] : replaceableEntries(server, lostFrom, state, late);
+    }),
     areAcknowledgedReadable: ledger.acknowledged.every((entry) => isReadable(entry, voters)),
     isLone: voters.length === 1,
   };
@@ -234,6 +245,28 @@ function tracelessLosses({ servers, recording }: State): Map<number, number> {
     if (first !== undefined && knowsEndAfterCrash(server)) losses.set(server.id, first.index);
   }
   return losses;
+}
+
+/**
+ * What the server still has, but a more up-to-date log lacks. By Raft's rules, there is such a log
+ * only if nothing before `lostFrom` has committed the entry. A loss needs that "none of that
+ * helps", so that log must also be the best that the running servers can put together: either all
+ * of them, or those that turn up during this server's wait.
+ */
+function replaceableEntries(
+  { id, log }: DamagedServer,
+  lostFrom: number,
+  state: State,
+  late: readonly number[],
+): number[] {
+  const kept = log.entries.slice(0, lostFrom - 1);
+  const inTime = state.servers.filter((other) => late.includes(id) || !late.includes(other.id));
+  const rivals = [inTime, state.servers]
+    .map((running) => bestReadableLog(running.map((server) => toVoter(server, state))))
+    .filter((best) => compareLogs(best, kept) > 0);
+  return kept
+    .filter((entry) => rivals.some((rival) => !includes(rival, entry)))
+    .map(({ index }) => index);
 }
 
 // ---- Positions ---------------------------------------------------------------------------------

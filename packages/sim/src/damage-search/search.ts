@@ -25,7 +25,7 @@ export async function search(family: Family): Promise<Findings> {
     const verdicts: Verdict[] = [];
     for (const [orderNumber, order] of orders.entries()) {
       const outcome = await runTrial(state, order, expected.excuse !== undefined);
-      const verdict = judge(expected, outcome);
+      const verdict = judge(expectationFor(state, order.late), outcome);
       verdicts.push(verdict);
       if (!isFailure(verdict) || failures.has(verdict)) continue;
       const command = `npm run sim:damage -- ${family.name} --replay ${stateNumber}.${orderNumber}`;
@@ -48,7 +48,7 @@ export async function replay(
   const state = states[stateNumber ?? 0];
   const order = orders[orderNumber ?? 0];
   if (state === undefined || order === undefined) throw new Error(`there is no case ${name}`);
-  const expected = expectationFor(state);
+  const expected = expectationFor(state, order.late);
   const outcome = await runTrial(state, order, expected.excuse !== undefined, print);
   print(describe(state, order, outcome));
   return !isFailure(judge(expected, outcome));
@@ -67,7 +67,7 @@ export async function casesOf(family: Family): Promise<{ states: State[]; orders
 
 function describe(state: State, order: Order, outcome: Outcome): string {
   const { ending, ledger } = state.recording;
-  const expected = expectationFor(state);
+  const expected = expectationFor(state, order.late);
   const lines = [
     `${judge(expected, outcome)}:`,
     `entries 1 to ${ledger.acknowledged.length} are acknowledged, and then comes a ${ending}`,
