@@ -102,6 +102,11 @@ describe.for(Object.entries(ROUTES))("%s", ([name, convert]) => {
     "使用**API**时",
     "使用*API*时",
     "第3步*重点*内容",
+    "有3个*bug*需要修复",
+    "**有3个*bug*要修**",
+    "EC2で*nginx*を動かす",
+    "共5个*Visual Studio*。",
+    "3개*PR*",
     "**API**를",
     "un**believ**able",
   ])("%s is formatted without spaces", (text) =>

@@ -26,24 +26,33 @@ const ENDS_TERM = /^[,;\p{Pe}]/u;
 
 /** What the run of one sign from `start` to before `end` may do. */
 export function rolesOfMarks(text: string, start: number, end: number): Roles {
-  const marks = text.slice(start, end);
   // No format needs as many, and they mask digits.
-  if (marks.startsWith("****")) return { canOpen: false, canClose: false };
+  if (text.startsWith("****", start)) return { canOpen: false, canClose: false };
+  const run = runAt(text, start, end);
+  return {
+    canOpen: (run.letterBefore === "" || opensWithinWord(run)) && beginsPhrase(run),
+    canClose: canClose(run),
+  };
+}
+
+function runAt(text: string, start: number, end: number): Run {
+  const marks = text.slice(start, end);
   const before = text.slice(Math.max(0, start - CONTEXT), start);
   const after = text.slice(end, end + CONTEXT);
   const letterBefore = /\p{L}\p{M}*$|\p{N}$/u.exec(before.slice(-NEAR))?.[0] ?? "";
   const letterAfter = /^[\p{L}\p{N}]/u.exec(after)?.[0] ?? "";
-  const run: Run = { marks, before, after, letterBefore, letterAfter };
-  return {
-    canOpen: (letterBefore === "" || opensWithinWord(run)) && beginsPhrase(run),
-    canClose: (letterAfter === "" || closesWithinWord(run)) && endsPhrase(run),
-  };
+  return { marks, before, after, letterBefore, letterAfter };
+}
+
+function canClose(run: Run): boolean {
+  return (run.letterAfter === "" || closesWithinWord(run)) && endsPhrase(run);
 }
 
 /** Double marks may format a part of a word, unless they are a power or stand for letters. */
 function opensWithinWord(run: Run): boolean {
   const { marks, after, letterBefore, letterAfter } = run;
-  if (marks.length === 1) return UNSPACED.test(letterBefore) && !isProduct(run);
+  if (marks.length === 1)
+    return UNSPACED.test(letterBefore) && !isProduct(run) && !multipliesAmount(run);
   if (marks[0] !== "*" || UNSPACED.test(letterBefore + letterAfter)) return true;
   const isClosedSoon = /^(?:[\p{L}\p{M}]+\*\*|[^*]*[\p{L}\p{N}:!?]\*{2,3}(?![*\p{L}\p{N}]))/u.test(
     after,
@@ -63,14 +72,23 @@ function closesWithinWord(run: Run): boolean {
   return !DIGIT.test(letterAfter) && /(?<!\S)\*\p{L}{2,}$/u.test(before);
 }
 
-/** In a script without spaces, only a number, a lone letter or an `=` tells it from emphasis. */
+/** In a script without spaces, only a digit, a lone letter or an `=` tells it from emphasis. */
 function isProduct({ before, after, letterBefore, letterAfter }: Run): boolean {
   if (DIGIT.test(letterBefore + letterAfter)) return true;
-  // A number with its unit, times a term in another script, as in `3元*n`.
-  if (/\d\p{L}$/u.test(before) && !UNSPACED.test(letterAfter)) return true;
   return (
     /$(?<=(?:\*\p{L}|=[\p{L}\p{N}*]*))/u.test(before) || /^(?:\p{L}\*|[\p{L}\p{N}*]*=)/u.test(after)
   );
+}
+
+/** The star of `3元*n` does. That of `3个*bug*要修` does not, since the next one ends its phrase. */
+function multipliesAmount({ marks, before, after, letterAfter }: Run): boolean {
+  if (!/\d\p{L}$/u.test(before) || UNSPACED.test(letterAfter)) return false;
+  const [whole = "", phrase = ""] = /^([^*]+)\*+/.exec(after) ?? [];
+  if (phrase === "") return true;
+  const start = before.length + marks.length;
+  const next = runAt(before + marks + after, start + phrase.length, start + whole.length);
+  // Several words count only if the sentence goes on in its own script.
+  return !canClose(next) || (/\s/.test(phrase) && !/^\P{ASCII}/u.test(next.after));
 }
 
 /** Whether the marks begin a phrase, and are no part of a name, a path or a formula. */
