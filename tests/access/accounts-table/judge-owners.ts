@@ -44,6 +44,9 @@ function excuseForAccount(scene: Scene, arrival: Arrival, account: KnownAccount)
   // No excuse holds if Parley has taken the address from a source that did not vouch for it.
   const { arrivals } = truth.people[account.madeFor.who];
   if (!arrivals.some((one) => one.address === address)) return undefined;
+  // An address that several entries have "opens no unused account at single sign-on either, even if
+  // the owner has set it".
+  if (!account.isUsed && countEntriesWith(scene, address) > 1) return undefined;
   // A mapping says "who gets an account, even one that is in use or has an id": the owner's, to
   // "the next single sign-on with that verified address", and SCIM's, to "SCIM, and the account's
   // first single sign-on, if it has that address".

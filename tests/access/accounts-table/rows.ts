@@ -246,6 +246,20 @@ function sharedAddressRows(): Row[] {
   );
 }
 
+/** The same for an unused account that a directory manages, or that the owner has mapped. */
+function sharedMappingRows(): Row[] {
+  const { invited, slack, scimUnused } = ORIGINS;
+  const { entered, synced, mapped } = CHANGES;
+  return product(
+    ALL_SOURCES,
+    [invited, slack, scimUnused],
+    [entered],
+    [[], synced],
+    [[], mapped],
+    through([...sharing(MALS, "address"), ...IMPOSTORS], "signs on with an LDAP entry"),
+  );
+}
+
 /** The password at single sign-on. */
 function passwordRows(): Row[] {
   const { registered, ownAddress, slackInUse, ldap, linked } = ORIGINS;
@@ -457,6 +471,7 @@ export function tableRows(isSoak: boolean): Row[] {
   const parts = [
     usualRows,
     sharedAddressRows,
+    sharedMappingRows,
     passwordRows,
     forgettingRows,
     unusualIdRows,

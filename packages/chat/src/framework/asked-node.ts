@@ -123,7 +123,7 @@ export interface Tokens {
 /** The username or email address that somebody has typed. */
 export interface SignInName {
   /** For the LDAP directory. Without it, only the account's own entry is tried. */
-  readonly typed?: string;
+  readonly typed?: string | undefined;
   readonly usernameKey: string;
   /**
    * What was typed, normalised. Failures are counted for this, and not for the account: a pause of

@@ -30,9 +30,10 @@ export function proposeAccount(rows: Rows, arrival: ImportArrival): Proposal {
   // Mattermost's key is the username, which may have gone to somebody else.
   if (known)
     return { account: known, doubtful: hasOtherId(rows, person, known) ? known : undefined };
-  const byId = findHolders(rows, person).find(
-    ({ state, id }) => state === "linked" || (state === "imported" && toUuid(id)),
-  );
+  const holders = findHolders(rows, person);
+  const byId =
+    holders.find(({ state }) => state === "linked") ??
+    holders.find(({ state, id }) => state === "imported" && toUuid(id));
   if (byId) return { account: byId.account, isById: true };
   const restricted = findRestrictionOf(rows, person)?.account;
   const account = findLikely(rows, person);

@@ -52,3 +52,19 @@ test("P14: an entry's second address leads to its account, by password or by the
   await ann.call("setEmail", { username: "twin", email: twin.email });
   expect(await signOn(world, twin)).toBe("twin");
 });
+
+test("P14: an address that two entries share is a conflict, until only one has it", async () => {
+  const directory = new MemoryDirectory();
+  const { ann, world } = await team(await World.upgraded({ ...COMPANY, directory }));
+  const email = "kim@a.org";
+  await ann.call("createAccount", { username: "kim", email, secret });
+  await ann.call("setEmail", { username: "kim", email });
+  for (const id of ["kim", "mal"]) {
+    directory.set(id, { id, email });
+    directory.outsiderIds.add(id);
+  }
+  expect(await signOn(world, { subject: "1", email })).toBe("SIGN_ON_FAILED");
+  expect(JSON.stringify(await ann.call("reviewAccess"))).toContain("Several entries");
+  directory.set("mal", { email: "mal@a.org" });
+  expect(await signOn(world, { subject: "1", email })).toBe("kim");
+});

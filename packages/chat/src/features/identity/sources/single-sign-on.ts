@@ -72,7 +72,12 @@ import { Source } from "../stores/origins.ts";
 import { texts } from "../texts.ts";
 import { admissionPreview, admit, linkIdentity, signOnFailed } from "./admission.ts";
 import { reportingConflict } from "./conflicts.ts";
-import { directoryGroupsOf, signOnOutcome, syncBeforeSignOn } from "./ldap/directory-sign-in.ts";
+import {
+  directoryGroupsOf,
+  linkedDirectoryId,
+  signOnOutcome,
+  syncBeforeSignOn,
+} from "./ldap/directory-sign-in.ts";
 
 const CLAIM: Line = { what: "An id from the provider", bytesMax: 512 };
 
@@ -133,10 +138,11 @@ async function provenAccount(
 ): Promise<ProvenAccount | undefined> {
   if (!username) return undefined;
   refuseOversizedPassword(password);
-  // It names an account, so a namesake's entry in LDAP must not be tried.
-  const { usernameKey, throttleKey } = await resolveSignInName(node, username, caller);
+  const { typed, usernameKey, throttleKey } = await resolveSignInName(node, username, caller);
+  // It names an account. If that has an entry in LDAP, a namesake's entry must not be tried.
+  const isLinked = (await node.reads.ask(linkedDirectoryId, { usernameKey }, caller)) !== "";
   const { accountId, credentialsRevision } = await node.credentials.verify(
-    { usernameKey, throttleKey },
+    { typed: isLinked ? undefined : typed, usernameKey, throttleKey },
     [password],
     caller,
   );
@@ -154,7 +160,13 @@ const finishSignOn = write("finishSignOn", {
     const proven = await provenAccount(node, request, caller);
     const claims = await claimsOf(node, request, caller);
     const person = { ...personIn(node, claims), newAccount: request.newAccount, proven };
-    const entryId = await syncBeforeSignOn(node, person, caller).catch((cause: unknown) => {
+    const arrival = { source: Source.provider, email: person.email, name: person.displayName };
+    const synced = reportingConflict(
+      { node, caller },
+      arrival,
+      syncBeforeSignOn(node, person, caller),
+    );
+    const entryId = await synced.catch((cause: unknown) => {
       throw cause instanceof ParleyError ? signOnFailed(cause.text) : cause;
     });
     const { token, tokenHash } = newToken(node);
@@ -172,7 +184,6 @@ const finishSignOn = write("finishSignOn", {
     };
     // A fresh request id will do: a retry fails earlier, when the provider refuses the used code.
     const command = node.command("finishSignOn", draft, NOBODY, node.requestId(""));
-    const arrival = { source: Source.provider, email: person.email, name: person.displayName };
     const submitted = submitSignIn(node, command, caller);
     const { revision } = await reportingConflict({ node, caller }, arrival, submitted);
     const identity = node.authentication.byHash(tokenHash);

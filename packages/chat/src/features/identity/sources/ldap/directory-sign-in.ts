@@ -135,15 +135,16 @@ export const signOnOutcome = internalRead("signOnOutcome", (rows, arrival: SignO
   const byId = resolve(rows, { ...arrival, email: "", unverifiedEmail: undefined });
   const byEmail = kind === "adopted" && byId.kind !== "adopted" ? account : undefined;
   const row = byEmail?.inDirectory ? rows.db.get(DIRECTORY_IDS.byKey, byEmail.id) : undefined;
-  // The owner's mapping is no exception, since an import sets addresses in the owner's name too.
-  const isUnclaimed = byEmail && !isInUse(byEmail) && !isManaged(rows, byEmail);
   return {
     needsLdapLookup:
       kind !== "known" && !(byId.kind === "adopted" && isManaged(rows, byId.account)),
     /** The account from LDAP that the address alone would open. */
     opened: row && account && { username: account.username, directoryId: row.directoryId },
-    /** The unused account that they would get only because it has their address. */
-    claimed: isUnclaimed ? byEmail : undefined,
+    /**
+     * The unused account that they would get only by their address. A mapping makes no difference,
+     * since an import sets addresses in the owner's name too.
+     */
+    claimed: byEmail && !isInUse(byEmail) ? byEmail : undefined,
     createsAccount: kind === "new" || (kind === "similar" && arrival.newAccount),
   };
 });
@@ -188,7 +189,7 @@ export async function syncBeforeSignOn(
   if (opened && people.every(({ id }) => id !== opened.directoryId))
     throw refusal(problem ?? texts.ldapOtherEntry({ name: opened.username }));
   if (claimed && people.length + outsiders.length > 1)
-    throw refusal(conflictError("DIRECTORY_FAILED", { account: claimed, why: "sharedEmail" }).text);
+    throw conflictError("DIRECTORY_FAILED", { account: claimed, why: "sharedEmail" });
   if (createsAccount && people.length > 0) throw refusal(problem);
   return entryId;
 }

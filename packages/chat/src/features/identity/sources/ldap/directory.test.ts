@@ -170,6 +170,9 @@ describe("signing in", () => {
     await expect(signOn("bob")).rejects.toThrow(/sets its address again/);
     await ann.call("setEmail", { username: "bob", email: "bob@example.org" });
     await sync();
+    // The address that both entries have opens a mapped account only once that is in use.
+    await expect(signOn("jo")).rejects.toThrow(/Several entries/);
+    await world.call("login", { username: "jo1", password: "jo1-ldap" });
     for (const name of ["bob", "jo"]) expect((await signOn(name)).account?.guest).toBe(true);
     expect((await signOn("outsider")).account?.username).toBe("outsider");
   });
