@@ -84,6 +84,17 @@ describe("P9: after a power cut", () => {
     expect(wouldElect(9)).toBe(true);
   });
 
+  test("a damaged peer's log counts as far as it had reached", async () => {
+    const { meet, hear, wouldElect, run } = await member({ doubt: POWER_CUT });
+    meet(2, 9);
+    meet(3, 7, { doubt: { damaged: true, needed: 10, wantedIndex: 0, wantedTerm: 0 } });
+    expect(wouldElect(9)).toBe(false);
+    hear(3, 7, { ends: [{ index: 10, term: 5 }], damaged: true });
+    expect([wouldElect(9), wouldElect(10)]).toEqual([false, true]);
+    run(DELAY_MS + 100);
+    expect(wouldElect(9)).toBe(true);
+  });
+
   test("it does not campaign for a term that it may have led and forgotten", async () => {
     const { driver, meet } = await member({ doubt: POWER_CUT });
     meet(2, 8, { term: 6 });

@@ -206,8 +206,14 @@ export class Integrity {
   }
 
   mayElect(candidate: LogPosition = this.#raft.last): boolean {
-    const isDelayed = this.#powerCut?.allows(candidate, this.#otherVoters, this.#reaches) === false;
-    return !isDelayed && !this.#repair.objectsTo(candidate);
+    const repair = this.#repair;
+    const isDue = this.#powerCut?.allows(
+      candidate,
+      this.#otherVoters,
+      this.#reaches,
+      repair.targets,
+    );
+    return isDue !== false && !repair.objectsTo(candidate);
   }
 
   /** The leader's history goes ahead of its first message on each link. */

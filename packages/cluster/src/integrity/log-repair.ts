@@ -192,11 +192,12 @@ export class LogRepair {
     const ends = others.map(([, reach]) => endOf(reach));
     const [first = this.#raft.last] = this.#isDataVoter ? [] : ends;
     const after = newestOf(first, ...ends);
-    const shared = this.#starts.missing(after, this.#targets)?.after ?? after;
+    const shared = this.#starts.missing(after, this.targets)?.after ?? after;
     return { index: shared.index + 1, after };
   }
 
-  get #targets(): LogPosition[] {
+  /** The ends of all logs that this node knows of, as they were before any damage. */
+  get targets(): LogPosition[] {
     const told = [...this.#peerClaims.values()].map(({ claim }) => claimFromWire(claim).last);
     const salvaged = this.#salvage.flatMap((run) => run.slice(-1));
     return [this.#ownClaim.last, ...told, ...salvaged];
@@ -204,7 +205,7 @@ export class LogRepair {
 
   get #missing(): Missing | undefined {
     if (this.isLeftToLeader || !this.isUnderWay) return undefined;
-    return this.#starts.missing(this.#raft.last, this.#targets);
+    return this.#starts.missing(this.#raft.last, this.targets);
   }
 
   /** The entries that this disk has outside its log. */

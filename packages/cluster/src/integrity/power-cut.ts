@@ -34,18 +34,28 @@ export class PowerCutDelay {
     this.#logger.warn({ event: "unproven" }, text);
   }
 
-  /** `otherVoters` is undefined if this node doesn't know them. */
+  /**
+   * `otherVoters` is undefined if this node doesn't know them. `claimed` are the ends that logs had
+   * before any damage. They count too, since a repair may yet restore those logs.
+   */
   allows(
     candidate: LogPosition,
     otherVoters: readonly number[] | undefined,
     reaches: ReadonlyMap<number, LogReach>,
+    claimed: readonly LogPosition[],
   ): boolean {
-    const hasHeardAll = otherVoters?.every((raftId) => reaches.has(raftId)) ?? false;
-    const isNewest = reaches.values().every((reach) => !isBefore(candidate, endOf(reach)));
+    const hasHeardAll = otherVoters?.every((raftId) => tellsEnd(reaches.get(raftId))) ?? false;
+    const ends = [...reaches.values().map(endOf), ...claimed];
+    const isNewest = ends.every((end) => !isBefore(candidate, end));
     return this.#isOver || (hasHeardAll && isNewest);
   }
 
   get #isOver(): boolean {
     return this.#waitedMs >= POWER_CUT_DELAY_MS;
   }
+}
+
+/** The hello of a damaged log shows only the part before the damage. Its claim has the end. */
+function tellsEnd(reach: LogReach | undefined): boolean {
+  return reach !== undefined && (!reach.doubt?.needed || reach.claim !== undefined);
 }
