@@ -61,12 +61,13 @@ test.each([
 });
 
 test("a loss without a trace excuses no entry that was committed before, no other disk, and no crash", async () => {
-  const expectation = await expected("unnoted", "n2 zero 5");
-  const verdictOn = (kind: Incident["kind"], id: number, index: number) => {
+  const state = await damaged("unnoted", ["n2 zero 5"]);
+  const verdictOn = (kind: Incident["kind"], id: number, index: number, late = [1]) => {
     const incident: Incident = { kind, id, index, detail: "" };
-    return judge(expectation, { progress: "nowhere", incident, problems: [] });
+    return judge(expectationFor(state, late), { progress: "nowhere", incident, problems: [] });
   };
   expect(verdictOn("loss", 3, 5)).toBe("not judged");
+  expect(verdictOn("loss", 3, 5, []), "n1 is in time").toBe("a leader lacks an acknowledged entry");
   expect(verdictOn("loss", 3, 4)).toBe("a leader lacks an acknowledged entry");
   expect(verdictOn("wiped", 2, 0)).toBe("not judged");
   expect(verdictOn("wiped", 1, 0)).toBe("a server stops");

@@ -72,7 +72,7 @@ export async function useLink(scene: Scene, person: Person, secret: string): Pro
   const used = await scene.chat.ask("usePasswordLink", { secret, newPassword });
   person.links.delete(secret);
   if (isRefusal(used)) return;
-  // When "a password link is used", that ends "an identity that was connected with the old password".
+  // Using a password link ends "an identity that was connected with the old password".
   for (const account of scene.truth.accounts.values())
     if (account.username === used.username && account.isConnectedByPassword) disconnect(account);
   const reached = await enter(

@@ -70,11 +70,10 @@ function asksForBackup({ id, detail }: Incident, { isLone, otherWords }: Expecta
  * writes had committed them. Nobody crashes.
  */
 function isExcused({ kind, id, index = 0 }: Incident, expected: Expectation): boolean {
-  const { tracelessFrom, replaceable } = expected;
+  const { tracelessFrom, losable, replaceable } = expected;
   if (kind === "wiped") return tracelessFrom.has(id);
   if (kind === "diverged") return tracelessFrom.size > 0;
-  if (kind !== "loss") return false;
-  return index >= Math.min(...tracelessFrom.values()) || replaceable.includes(index);
+  return kind === "loss" && (losable.includes(index) || replaceable.includes(index));
 }
 
 export function isFailure(verdict: Verdict): boolean {

@@ -42,6 +42,8 @@ export interface Expectation {
   readonly otherWords: Readonly<Record<keyof typeof OTHER_WORDS, readonly number[]>>;
   /** For each server that has lost writes without a trace, the first entry in them. */
   readonly tracelessFrom: ReadonlyMap<number, number>;
+  /** The acknowledged entries from the first of those on, unless a peer can bring them in time. */
+  readonly losable: readonly number[];
   /** The earlier entries of which EARLIER_LOSS speaks. */
   readonly replaceable: readonly number[];
   readonly areAcknowledgedReadable: boolean;
@@ -80,6 +82,7 @@ export function expectationFor(state: State, late: readonly number[] = []): Expe
         .map(({ id }) => id),
     },
     tracelessFrom,
+    losable: [...tracelessFrom].flatMap(([id, from]) => losableEntries(id, from, state, late)),
     replaceable: state.servers.flatMap((server) => {
       const lostFrom = tracelessFrom.get(server.id);
       return lostFrom === undefined ? [] : replaceableEntries(server, lostFrom, state, late);
@@ -247,6 +250,32 @@ function tracelessLosses({ servers, recording }: State): Map<number, number> {
   return losses;
 }
 
+/** "The wait after a power cut gives peers time to turn up." A killed server does not wait. */
+function losableEntries(
+  id: number,
+  lostFrom: number,
+  state: State,
+  late: readonly number[],
+): number[] {
+  const { ending, ledger } = state.recording;
+  const logs = ending === "power cut" ? bestLogsFor(id, state, late) : [[]];
+  return ledger.acknowledged
+    .filter((entry) => entry.index >= lostFrom && logs.some((log) => !includes(log, entry)))
+    .map(({ index }) => index);
+}
+
+/** The best log of the servers that turn up during this one's wait, and that of all servers. */
+function bestLogsFor(
+  id: number,
+  state: State,
+  late: readonly number[],
+): (readonly LogPosition[])[] {
+  const inTime = state.servers.filter((other) => late.includes(id) || !late.includes(other.id));
+  return [inTime, state.servers].map((running) =>
+    bestReadableLog(running.map((server) => toVoter(server, state))),
+  );
+}
+
 /**
  * What the server still has, but a more up-to-date log lacks. By Raft's rules, there is such a log
  * only if nothing before `lostFrom` has committed the entry. A loss needs that "none of that
@@ -260,10 +289,7 @@ function replaceableEntries(
   late: readonly number[],
 ): number[] {
   const kept = log.entries.slice(0, lostFrom - 1);
-  const inTime = state.servers.filter((other) => late.includes(id) || !late.includes(other.id));
-  const rivals = [inTime, state.servers]
-    .map((running) => bestReadableLog(running.map((server) => toVoter(server, state))))
-    .filter((best) => compareLogs(best, kept) > 0);
+  const rivals = bestLogsFor(id, state, late).filter((best) => compareLogs(best, kept) > 0);
   return kept
     .filter((entry) => rivals.some((rival) => !includes(rival, entry)))
     .map(({ index }) => index);
