@@ -123,6 +123,57 @@ test("P12: a deactivation that names a leaver's address stops mail to it", async
   expect(company.story).toContain("nina gets the address tom@work.test");
 });
 
+test("P12: SCIM's deletion of a newcomer does not say that they have a leaver's address", async () => {
+  const steps: Story["steps"] = [
+    [
+      "lock everybody out of a room",
+      [686631850, 794001624, 1063710136, 639049080, 902753993, 588357438],
+    ],
+    ["provisionPerson", [268507888, 199377553, 786896906, 263273713, 513776996, 1059569232]],
+    ["finishSignOn", [915993937, 118887010, 292524795, 1073729383, 176427945, 978101347]],
+    [
+      "bring one's bot into a room",
+      [217261998, 638535758, 293297165, 400835147, 813530620, 904360679],
+    ],
+    ["createPasswordLink", [616022196, 833954087, 247884248, 215107249, 269896852, 83284775]],
+    [
+      "give a leaver's address to a newcomer",
+      [713744823, 1037701050, 603448077, 648502623, 344940763, 603001424],
+    ],
+    ["provisionPerson", [926441354, 92251770, 327252187, 844967797, 213741121, 714609919]],
+    ["mailLink", [529834880, 197463219, 384107806, 892696111, 912664607, 963631303]],
+  ];
+  const company = await expectNoBreach({ sharesIds: true, needsGroups: false, steps }, 1);
+  expect(company.story.join("\n")).toMatch(
+    /nina gets the address tom@work.test.*"remove":true.*tom mailLink/s,
+  );
+  expect(company.story.find((line) => line.includes('"remove":true'))).not.toContain("tom@");
+});
+
+test("P13: an account whose entry is deleted is not in the review before the next sync", async () => {
+  const steps: Story["steps"] = [
+    ["provisionPerson", [144715806, 357513948, 931182595, 787374676, 543917114, 382038226]],
+    ["linkDirectory", [432231032, 85414471, 335282987, 99991290, 572361518, 133907083]],
+    ["createAccount", [633502899, 643631283, 1035400120, 303432357, 713655845, 849131177]],
+    [
+      "somebody takes a colleague's address in the directory",
+      [448265977, 12673332, 335538754, 508838114, 45151736, 737013800],
+    ],
+    ["syncDirectory", [16861566, 185507263, 573813832, 154384539, 962502975, 441754415]],
+    ["removeLater", [403224484, 538909546, 921899029, 242573474, 1067659095, 107134833]],
+    ["provisionPerson", [976372568, 93294397, 960402062, 97527613, 346519092, 456324185]],
+    ["an entry is deleted", [117852074, 1056768474, 4026616, 311936222, 831659341, 943059873]],
+    ["provisionPerson", [164733815, 835104962, 541552771, 214596466, 470537520, 819951773]],
+  ];
+  const company = await expectNoBreach({ sharesIds: true, needsGroups: true, steps }, 1);
+  expect(company.story.join("\n")).toMatch(/the directory deletes kim.*"remove":true/s);
+  expect(company.rows.accountByName("kim")).toMatchObject({
+    inDirectory: true,
+    deactivated: false,
+  });
+  expect(company.rows.accountByName("kim2")?.deactivated).toBe(true);
+});
+
 test("P12: an unused invitation is unclaimed again once the import that named it is undone", async () => {
   const steps: Story["steps"] = [
     ["createAccount", [0, 100235, 648108026, 1007011998, 26188635, 947586315]],

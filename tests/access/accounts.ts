@@ -89,6 +89,8 @@ export async function checkLeaverIsListed(company: Company, person: Person): Pro
   if (company.settings.stateVersion <= STATE_VERSION_0_5_0 || token === undefined) return;
   const { outside } = (await company.call("reviewAccess", {}, token)) ?? {};
   const entryIds = [...company.directory.people.values()].map(({ id }) => id);
+  // Once an entry is deleted, "the next sync deactivates the account". Until then it is LDAP's.
+  entryIds.push(...company.deletedSinceSync);
   for (const { id, deactivated, bot } of company.accounts) {
     const { holder, entryId } = company.factsOf(id);
     if (holder !== person || deactivated || bot) continue;

@@ -168,6 +168,8 @@ export class Company {
   readonly secrets: Secret[] = [];
   /** Addresses with a new reader, of which nobody has told the chat. It can't help mailing them. */
   readonly unnoticed = new Set<string>();
+  /** The ids of entries that the LDAP directory has deleted since the story's last sync. */
+  readonly deletedSinceSync = new Set<string>();
   /** The operations and commands that have succeeded. */
   readonly done = new Set<string>();
   readonly story: string[] = [];

@@ -58,6 +58,7 @@ async function sync(company: Company, token: string): Promise<void> {
   await company.call("previewDirectorySync", {}, token);
   await company.call("syncDirectory", {}, token);
   const { heldIds, report } = await company.world.clock.finish(startSync(company.world));
+  company.deletedSinceSync.clear();
   observeAccounts(company);
   // "A sync that gets a failed, incomplete or empty answer changes nothing."
   checkLinkedLeavers(company, heldIds.length > 0 || company.directory.people.size === 0);
@@ -93,7 +94,10 @@ export const DIRECTORY_STEPS = {
   },
   async "an entry is deleted"(turn, company) {
     const [{ token }, person] = [turn.admin(), turn.person()];
-    if (!company.directory.people.delete(person.name)) return;
+    const entry = company.directory.people.get(person.name);
+    if (entry === undefined) return;
+    company.directory.people.delete(person.name);
+    company.deletedSinceSync.add(entry.id);
     company.story.push(`the directory deletes ${person.name}`);
     if (!turn.oneIn(3)) await sync(company, token);
     await logIn(company, person);

@@ -90,25 +90,28 @@ async function provision(company: Company, person: Person, change: object): Prom
   const { sharesIds, needsGroups } = company.settings;
   const externalId = sharesIds ? person.subject : `nickname-${name}`;
   const names = { username: name, usernameKey: name, login: name };
-  const fields = { ...names, accountId: record?.accountId ?? 0, externalId, email, needsGroups };
+  // A DELETE has no body, so it tells the chat of no new address or id.
+  const isRemoval = "remove" in change;
+  const body = isRemoval ? {} : { ...names, externalId, email };
+  const fields = { ...body, accountId: record?.accountId ?? 0, needsGroups };
   const draft = { ...fields, tokenHash: hashOf(SCIM_SECRET), ...change };
   const known = new Set(company.accounts.map(({ id }) => id));
   const reply = await company.submit("provisionPerson", messageOf(ProvisionPersonCommand, draft));
   if (reply === undefined) return reportConflict(company, person);
   const { id: accountId } = Provisioned.decode(reply);
   const facts = company.factsOf(accountId);
-  person.record = "remove" in change ? undefined : { accountId, externalId };
+  person.record = isRemoval ? undefined : { accountId, externalId };
   for (const one of company.people)
     if (one.formerRecord?.accountId === accountId) one.formerRecord = undefined;
-  if ("remove" in change) person.formerRecord = { accountId, externalId };
+  if (isRemoval) person.formerRecord = record;
   facts.holder ??= person;
   // An invitation that the directory took over and gave up again is nobody's.
   const isUnused = !isInUse(company.rows.account(accountId) as AccountRow);
-  if ("remove" in change && isUnused && facts.mustBeGuest === undefined) facts.holder = undefined;
+  if (isRemoval && isUnused && facts.mustBeGuest === undefined) facts.holder = undefined;
   facts.address = {};
   facts.isOffByDirectory = !("active" in change && change.active);
   if (!known.has(accountId)) facts.mustBeGuest = needsGroups && person.isContractor;
-  company.unnoticed.delete(email);
+  if (!isRemoval) company.unnoticed.delete(email);
 }
 
 async function reportConflict(company: Company, person: Person): Promise<void> {
