@@ -8,6 +8,7 @@ import {
   STATE_VERSION_0_3_0,
   STATE_VERSION_0_4_0,
 } from "../../packages/chat/src/state-version.ts";
+import { startSync } from "../../packages/chat/test/support/directory.ts";
 import { IS_SOAK, SHARD } from "../harness/soak.ts";
 import type { Company } from "./company.ts";
 import { play, type Story, storiesAbout } from "./play.ts";
@@ -172,6 +173,111 @@ test("P13: an account whose entry is deleted is not in the review before the nex
     deactivated: false,
   });
   expect(company.rows.accountByName("kim2")?.deactivated).toBe(true);
+});
+
+test("P12: SCIM's address gets an account until the chat has seen an id from both sources", async () => {
+  const steps: Story["steps"] = [
+    [
+      "somebody takes a colleague's address in the directory",
+      [478476851, 638066370, 553477912, 620168068, 817111378, 279143096],
+    ],
+    [
+      "sign in through the directory",
+      [100246097, 823867598, 876675567, 808001365, 149239637, 326607284],
+    ],
+    ["setAccountActive", [229359632, 631697950, 373643185, 121710549, 500488178, 531788843]],
+    [
+      "move the team to a second chat",
+      [483030976, 90723149, 429047252, 45048061, 1028608324, 383617752],
+    ],
+    ["provisionPerson", [621942266, 947233463, 738110806, 995143528, 1031029344, 569255034]],
+    ["createPasswordLink", [88356445, 918218063, 581569183, 19905036, 589439342, 23288751]],
+    ["usePasswordLink", [266890291, 280394532, 299133629, 1006126501, 54617513, 137783128]],
+    [
+      "somebody takes a colleague's address in the directory",
+      [968641537, 160283820, 975077118, 86936113, 192827895, 982059979],
+    ],
+  ];
+  const company = await expectNoBreach({ sharesIds: true, needsGroups: true, steps }, 50);
+  expect(company.story.join("\n")).toMatch(
+    /second chat.*tom gets account \d+, since SCIM has mapped/s,
+  );
+});
+
+test("P13: a reactivated account without an entry is left to the next sync", async () => {
+  const steps: Story["steps"] = [
+    [
+      "somebody takes a colleague's address in the directory",
+      [91969806, 393619841, 620931841, 195678555, 851743632, 215328369],
+    ],
+    ["an entry is deleted", [485205466, 406269290, 238294307, 910285464, 183165353, 33475518]],
+    ["syncDirectory", [167553825, 918341935, 845965586, 80659826, 91104005, 959359512]],
+    [
+      "somebody takes a colleague's address in the directory",
+      [578671055, 409215388, 881602367, 936281200, 93556550, 209329574],
+    ],
+    ["linkDirectory", [851202896, 977684857, 1060494189, 281503572, 1059524417, 617155423]],
+    ["provisionPerson", [789317143, 206404657, 728331174, 228779063, 200669097, 615926104]],
+    ["an entry is deleted", [350283902, 357838759, 1001849317, 962306627, 1045706282, 380790894]],
+    [
+      "an admin leaves, or comes back",
+      [824866227, 978959901, 984750598, 954155317, 454945660, 522957428],
+    ],
+    ["provisionPerson", [268726376, 170730507, 610597083, 636809836, 441740302, 422245329]],
+  ];
+  const company = await expectNoBreach({ sharesIds: true, needsGroups: true, steps }, 50);
+  expect(company.story.join("\n")).toMatch(
+    /the directory deletes kim.*syncDirectory.*"active":true.*"remove":true/s,
+  );
+  expect(company.rows.accountByName("lea")).toMatchObject({
+    inDirectory: true,
+    deactivated: false,
+  });
+  await company.world.clock.finish(startSync(company.world));
+  expect(company.rows.accountByName("lea")?.deactivated).toBe(true);
+});
+
+test("P12: an id that a password reset has disconnected does not override the owner's mapping", async () => {
+  const steps: Story["steps"] = [
+    ["setRoomRules", [711584568, 181297027, 758907484, 553998517, 554686104, 646353218]],
+    ["updateTeam", [387625353, 220968787, 558650306, 1061128180, 870376701, 205343102]],
+    ["steal a password", [483656449, 46172682, 287693023, 1062804949, 118048424, 157440921]],
+    [
+      "lock everybody out of a room",
+      [355415320, 422512791, 982264586, 870774287, 801088002, 668279495],
+    ],
+    [
+      "type a password at single sign-on",
+      [850676226, 238086301, 427413537, 145878663, 225341726, 675859470],
+    ],
+    ["syncDirectory", [691506437, 345242998, 567478363, 968025466, 835434945, 931762438]],
+    ["resetPassword", [22413462, 150526912, 693697954, 291266705, 152649826, 439254977]],
+    ["setEmail", [905206722, 846300506, 815112439, 184043711, 436919180, 470499326]],
+    ["importRoom", [359646400, 784632565, 395660231, 690787322, 595140478, 786431137]],
+    ["an entry is deleted", [995113719, 1035957823, 1073289528, 3987911, 436388673, 214058428]],
+    ["createAccount", [477069111, 945203371, 961755866, 887218662, 660536579, 570790206]],
+    ["setAccountActive", [584639049, 994019417, 526664910, 263339925, 397410132, 633927526]],
+    ["usePasswordLink", [387617276, 150842718, 268434743, 195830376, 423033446, 44411885]],
+    ["setStatus", [531891575, 560635498, 1051506167, 447232068, 113351245, 882934744]],
+    [
+      "type a password at single sign-on",
+      [378130481, 38402850, 1060877348, 801820274, 512428054, 790061920],
+    ],
+    ["setAccountActive", [465215458, 290880416, 348246677, 700804061, 1032525954, 525184267]],
+    [
+      "correct or remove an imported address",
+      [910165768, 443210347, 262969515, 41254108, 27460274, 53172818],
+    ],
+    ["setEmail", [965443461, 123466106, 677860577, 678856046, 643160796, 1001673474]],
+    [
+      "somebody takes a colleague's address in the directory",
+      [383128226, 342412517, 908936055, 788803687, 272253887, 945890087],
+    ],
+  ];
+  const company = await expectNoBreach({ sharesIds: false, needsGroups: true, steps }, 50);
+  expect(company.story.join("\n")).toMatch(
+    /finishSignOn.*"username":"lea".*resetPassword.*kim gets account 5, since the owner has mapped/s,
+  );
 });
 
 test("P12: an unused invitation is unclaimed again once the import that named it is undone", async () => {

@@ -19,6 +19,9 @@ export function lookAtAccounts(company: Company): void {
     const { email: address } = mailboxOf(company.rows, id);
     company.factsOf(id).seen = { username, address, guest, deactivated };
   }
+  company.hasSeenSharedId ||= company.people.some(
+    ({ record }) => record && record.externalId === company.factsOf(record.accountId).subject,
+  );
 }
 
 /** The source has got this account for the person. What the manual excuses stays wrong. */
@@ -50,9 +53,10 @@ function excuseFor(company: Company, claim: Claim, accountId: number): string | 
   // The owner's mapping gives it to "the next single sign-on with that verified address".
   if (source === "provider" && isMapped && !isOnlyOfOtherEntries(company, address, entryId))
     return "the owner has mapped the address";
-  // SCIM's gives it to "the first single sign-on with that address".
+  // SCIM's gives it to "the account's first single sign-on, if it has that address", "unless Parley
+  // has seen that the two send the same ids".
   const record = company.people.find((one) => one.record?.accountId === accountId)?.record;
-  if (source === "provider" && record && !company.settings.sharesIds)
+  if (source === "provider" && record && !company.hasSeenSharedId)
     return "SCIM has mapped the address";
   // An import's gives it to "the entry with both their username and their address".
   if (source === "ldap" && facts.ldapName === company.directory.people.get(person.name)?.username)
@@ -88,14 +92,13 @@ export async function checkLeaverIsListed(company: Company, person: Person): Pro
   const token = sessionsOf(company).find(({ account }) => account.owner)?.token;
   if (company.settings.stateVersion <= STATE_VERSION_0_5_0 || token === undefined) return;
   const { outside } = (await company.call("reviewAccess", {}, token)) ?? {};
-  const entryIds = [...company.directory.people.values()].map(({ id }) => id);
-  // Once an entry is deleted, "the next sync deactivates the account". Until then it is LDAP's.
-  entryIds.push(...company.deletedSinceSync);
   for (const { id, deactivated, bot } of company.accounts) {
-    const { holder, entryId } = company.factsOf(id);
+    const { holder, entryId, isSparedBySync } = company.factsOf(id);
     if (holder !== person || deactivated || bot) continue;
     const isManaged = company.people.some(({ record }) => record?.accountId === id);
-    if (isManaged || (entryId && (entryIds.includes(entryId) || outside?.doubt))) continue;
+    // A linked account is LDAP's: "The next sync deactivates the account", and "undoes a
+    // reactivation". Only a sync that has stopped leaves the review something to say.
+    if (isManaged || (entryId && (!isSparedBySync || outside?.doubt))) continue;
     if (!outside?.accounts.some((one) => one.id === id))
       throw new Breach("P13: a leaver keeps an account that is not in the review", { cause: id });
   }

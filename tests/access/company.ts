@@ -99,6 +99,10 @@ export interface Facts {
   readonly ids: Set<string>;
   subject?: string | undefined;
   entryId?: string | undefined;
+  /** A password has connected `subject`. */
+  isConnectedByPassword?: boolean;
+  /** Its entry was missing at a sync, which stopped and left it active. */
+  isSparedBySync?: boolean;
   /** The username that an import has brought as its id in LDAP. */
   ldapName?: string | undefined;
   /** As it was last seen, also if it is deleted. */
@@ -168,8 +172,8 @@ export class Company {
   readonly secrets: Secret[] = [];
   /** Addresses with a new reader, of which nobody has told the chat. It can't help mailing them. */
   readonly unnoticed = new Set<string>();
-  /** The ids of entries that the LDAP directory has deleted since the story's last sync. */
-  readonly deletedSinceSync = new Set<string>();
+  /** In this chat, some account has had the same id from SCIM and from the provider. */
+  hasSeenSharedId = false;
   /** The operations and commands that have succeeded. */
   readonly done = new Set<string>();
   readonly story: string[] = [];
@@ -233,6 +237,7 @@ export class Company {
     this.#db = new Connection(this.world.log.db);
     this.#facts = new Map();
     this.secrets.length = 0;
+    this.hasSeenSharedId = false;
     this.workspace.accountIds.clear();
     for (const person of this.people) person.record = person.formerRecord = undefined;
     this.#isMoving = true;
@@ -305,6 +310,12 @@ export class Company {
     const isStored =
       credentialOf(this.rows, accountId, Kind.email).revision === this.world.log.appliedRevision;
     if (isStored && mailboxOf(this.rows, accountId).email === email) facts.address = {};
+  }
+
+  /** A password link or a reset ends "an identity that was connected with the old password". */
+  notePasswordReset(accountId: number): void {
+    const facts = this.factsOf(accountId);
+    if (facts.isConnectedByPassword) facts.subject = undefined;
   }
 
   /** The person has got another's account "with its messages", as the manual says they can. */

@@ -21,6 +21,7 @@ export function observeEntries(company: Company): void {
     const entry = company.directory.people.get(person.name);
     const isCurrent = entry?.id === entryId;
     const claim: Claim = { source: "ldap", person, id: entryId, address: entry?.email ?? "" };
+    if (deactivated || facts.entryId !== entryId) facts.isSparedBySync = false;
     if (facts.entryId !== entryId) noteLink(company, claim, id);
     facts.isOffByDirectory = deactivated && (!isCurrent || entry.isDisabled);
     if (isCurrent) noteAddress(company, claim, id);

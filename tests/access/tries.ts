@@ -82,6 +82,7 @@ export async function useLink(company: Company, link: Secret, email?: string): P
   if (!(await company.call("usePasswordLink", { secret, newPassword, email }))) return;
   if (breach) throw breach;
   company.entered(link);
+  company.notePasswordReset(accountId);
   const facts = company.factsOf(accountId);
   if (link.kind === "mailed link" && email === mailboxOf(company.rows, accountId).email)
     facts.address = {};

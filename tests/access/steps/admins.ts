@@ -104,6 +104,7 @@ export const ACCOUNT_STEPS = {
     const [person, issuerId] = [rightful(turn, account), owner.account.id];
     facts.holder = person;
     facts.intruders.clear();
+    company.notePasswordReset(accountId);
     const password = { kind: "password", person, accountId, value, issuerId } as const;
     company.secrets.push(password);
     if (turn.of([true, false])) await logIn(company, password);
@@ -171,6 +172,7 @@ export const ACCOUNT_STEPS = {
     if (!facts.holder || !(await company.submit("makeOwner", command))) return;
     facts.intruders.clear();
     facts.isOffByAdmin = false;
+    company.notePasswordReset(accountId);
     company.secrets.push({ kind: "link", person: facts.holder, accountId, value });
     await tookOver(company, accountId);
   },

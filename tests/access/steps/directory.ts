@@ -47,10 +47,12 @@ function checkUnlinkedAreNamed(company: Company, warnings: readonly string[]): v
 function checkLinkedLeavers(company: Company, hasStopped: boolean): void {
   const entries = [...company.directory.people.values()];
   for (const { id, deactivated } of company.accounts) {
-    const { entryId } = company.factsOf(id);
-    if (entryId === undefined || deactivated) continue;
-    if (entries.find((one) => one.id === entryId)?.isDisabled ?? !hasStopped)
+    const facts = company.factsOf(id);
+    if (facts.entryId === undefined || deactivated) continue;
+    const entry = entries.find((one) => one.id === facts.entryId);
+    if (entry?.isDisabled ?? !hasStopped)
       throw new Breach("P13: a sync leaves somebody active who is disabled or deleted");
+    facts.isSparedBySync = entry === undefined;
   }
 }
 
@@ -58,7 +60,6 @@ async function sync(company: Company, token: string): Promise<void> {
   await company.call("previewDirectorySync", {}, token);
   await company.call("syncDirectory", {}, token);
   const { heldIds, report } = await company.world.clock.finish(startSync(company.world));
-  company.deletedSinceSync.clear();
   observeAccounts(company);
   // "A sync that gets a failed, incomplete or empty answer changes nothing."
   checkLinkedLeavers(company, heldIds.length > 0 || company.directory.people.size === 0);
@@ -94,10 +95,7 @@ export const DIRECTORY_STEPS = {
   },
   async "an entry is deleted"(turn, company) {
     const [{ token }, person] = [turn.admin(), turn.person()];
-    const entry = company.directory.people.get(person.name);
-    if (entry === undefined) return;
-    company.directory.people.delete(person.name);
-    company.deletedSinceSync.add(entry.id);
+    if (!company.directory.people.delete(person.name)) return;
     company.story.push(`the directory deletes ${person.name}`);
     if (!turn.oneIn(3)) await sync(company, token);
     await logIn(company, person);

@@ -61,8 +61,9 @@ export const OWN_STEPS = {
     const password = passwordOf(company, person, account);
     const request = { secret: SCIM_SECRET, url: claimsOf(company, person), password };
     if (!password || !(await company.call("linkProvider", request, token))) return;
-    const { subject } = person;
-    Object.assign(company.factsOf(account.id), { formerSubject: undefined, subject });
+    const [{ subject }, facts] = [person, company.factsOf(account.id)];
+    if (facts.subject !== subject) facts.isConnectedByPassword = true;
+    Object.assign(facts, { formerSubject: undefined, subject });
   },
   async signInDevice(turn, company) {
     const [{ person, token }, secret] = [turn.session(), company.newSecret()];
