@@ -19,7 +19,7 @@ export function lookAtAccounts(company: Company): void {
     const { email: address } = mailboxOf(company.rows, id);
     company.factsOf(id).seen = { username, address, guest, deactivated };
   }
-  company.hasSeenSharedId ||= company.people.some(
+  company.hasSharedId = company.people.some(
     ({ record }) => record && record.externalId === company.factsOf(record.accountId).subject,
   );
 }
@@ -53,10 +53,10 @@ function excuseFor(company: Company, claim: Claim, accountId: number): string | 
   // The owner's mapping gives it to "the next single sign-on with that verified address".
   if (source === "provider" && isMapped && !isOnlyOfOtherEntries(company, address, entryId))
     return "the owner has mapped the address";
-  // SCIM's gives it to "the account's first single sign-on, if it has that address", "unless Parley
-  // has seen that the two send the same ids".
+  // SCIM's gives it to "the account's first single sign-on, if it has that address", "unless some
+  // account has the same id from both".
   const record = company.people.find((one) => one.record?.accountId === accountId)?.record;
-  if (source === "provider" && record && !company.hasSeenSharedId)
+  if (source === "provider" && record && !company.hasSharedId)
     return "SCIM has mapped the address";
   // An import's gives it to "the entry with both their username and their address".
   if (source === "ldap" && facts.ldapName === company.directory.people.get(person.name)?.username)

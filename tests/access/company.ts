@@ -172,8 +172,8 @@ export class Company {
   readonly secrets: Secret[] = [];
   /** Addresses with a new reader, of which nobody has told the chat. It can't help mailing them. */
   readonly unnoticed = new Set<string>();
-  /** In this chat, some account has had the same id from SCIM and from the provider. */
-  hasSeenSharedId = false;
+  /** When the accounts were last seen, one had the same id from SCIM and from the provider. */
+  hasSharedId = false;
   /** The operations and commands that have succeeded. */
   readonly done = new Set<string>();
   readonly story: string[] = [];
@@ -237,7 +237,6 @@ export class Company {
     this.#db = new Connection(this.world.log.db);
     this.#facts = new Map();
     this.secrets.length = 0;
-    this.hasSeenSharedId = false;
     this.workspace.accountIds.clear();
     for (const person of this.people) person.record = person.formerRecord = undefined;
     this.#isMoving = true;
