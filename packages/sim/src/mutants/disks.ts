@@ -86,9 +86,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
   {
     name: "claim-ignored",
     what: "a node with a damaged log votes by what is left of it",
-    edits: [
-      { file: INTEGRITY, search: " && !this.#repair.objectsTo(candidate);", replacement: ";" },
-    ],
+    edits: [{ file: INTEGRITY, search: " && !repair.objectsTo(candidate);", replacement: ";" }],
     caughtBy: A_LOSS,
     seedsMax: 4,
     worlds: REPAIRS,
