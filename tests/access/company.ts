@@ -99,8 +99,10 @@ export interface Facts {
   readonly ids: Set<string>;
   subject?: string | undefined;
   entryId?: string | undefined;
-  /** A password has connected `subject`. */
-  isConnectedByPassword?: boolean;
+  /** The entry that it has or had last, until another account gets that. */
+  lastEntryId?: string | undefined;
+  /** Whose password has connected `subject`, if one has. */
+  connectingPassword?: "Parley's" | "the directory's" | undefined;
   /** Its entry was missing at a sync, which stopped and left it active. */
   isSparedBySync?: boolean;
   /** The username that an import has brought as its id in LDAP. */
@@ -256,6 +258,7 @@ export class Company {
           ids: new Set(),
           subject: undefined,
           entryId: undefined,
+          lastEntryId: undefined,
           ldapName: undefined,
           isUsed: false,
         });
@@ -314,7 +317,15 @@ export class Company {
   /** A password link or a reset ends "an identity that was connected with the old password". */
   notePasswordReset(accountId: number): void {
     const facts = this.factsOf(accountId);
-    if (facts.isConnectedByPassword) facts.subject = undefined;
+    if (facts.connectingPassword) facts.subject = undefined;
+  }
+
+  /** The account is connected to this id at the provider, or has signed on with it again. */
+  noteConnected(accountId: number, subject: string, isByPassword: boolean): void {
+    const facts = this.factsOf(accountId);
+    const password = facts.entryId === undefined ? "Parley's" : "the directory's";
+    if (facts.subject !== subject) facts.connectingPassword = isByPassword ? password : undefined;
+    Object.assign(facts, { formerSubject: undefined, subject });
   }
 
   /** The person has got another's account "with its messages", as the manual says they can. */

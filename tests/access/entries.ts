@@ -1,7 +1,7 @@
 // Watches which accounts the entries of the LDAP directory have, whatever has linked them.
 import { DIRECTORY_IDS } from "../../packages/chat/src/features/identity/stores/directory-store.ts";
 import { type Claim, lookAtAccounts, noteAddress, noteClaim } from "./accounts.ts";
-import { Breach, type Company, type Person } from "./company.ts";
+import { Breach, type Company, type Facts, type Person } from "./company.ts";
 
 /** Checks each link, and tells the model. A sync may also have run as a job, or at a sign-on. */
 export function observeEntries(company: Company): void {
@@ -35,7 +35,20 @@ function noteLink(company: Company, claim: Claim, accountId: number): void {
   if (!company.mayEnter(person, accountId))
     throw new Breach("P14: an entry of the directory has somebody else's account");
   if (facts.seen === undefined) facts.mustBeGuest = isListedAsGuest(company, person);
-  Object.assign(facts, { holder: person, entryId: id, awaitsDirectory: false });
+  endConnections(company, facts, id);
+  Object.assign(facts, { holder: person, entryId: id, lastEntryId: id, awaitsDirectory: false });
+}
+
+/** What linking the account to this entry disconnects. "Unlinking alone" disconnects nothing. */
+function endConnections(company: Company, facts: Facts, entryId: string): void {
+  // A link "ends Ann's Parley password, her sign-ins, and what she connected with it".
+  if (facts.connectingPassword === "Parley's") facts.subject = undefined;
+  // Correcting a wrong link "also disconnects its single sign-on".
+  if ((facts.lastEntryId ?? entryId) !== entryId) facts.subject = undefined;
+  // "So does linking its former entry to another account."
+  for (const other of company.allFacts)
+    if (other !== facts && other.lastEntryId === entryId)
+      Object.assign(other, { subject: undefined, lastEntryId: undefined });
 }
 
 /** "A newcomer from another source is a guest" until the source that has guest groups speaks. */

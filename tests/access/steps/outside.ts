@@ -55,8 +55,7 @@ export async function signOn(
   const claim: Claim = { source: "provider", person, id, address };
   noteClaim(company, isAsked ? { ...claim, address: "none" } : claim, accountId);
   checkIds(company, person, accountId);
-  if (facts.subject !== id) facts.isConnectedByPassword = isAsked;
-  Object.assign(facts, { formerSubject: undefined, subject: id });
+  company.noteConnected(accountId, id, isAsked);
   if (isAsked) company.done.add(PROOF);
   if (facts.seen === undefined)
     facts.mustBeGuest ||= company.settings.needsGroups && person.isContractor;

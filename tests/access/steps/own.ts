@@ -61,9 +61,7 @@ export const OWN_STEPS = {
     const password = passwordOf(company, person, account);
     const request = { secret: SCIM_SECRET, url: claimsOf(company, person), password };
     if (!password || !(await company.call("linkProvider", request, token))) return;
-    const [{ subject }, facts] = [person, company.factsOf(account.id)];
-    if (facts.subject !== subject) facts.isConnectedByPassword = true;
-    Object.assign(facts, { formerSubject: undefined, subject });
+    company.noteConnected(account.id, person.subject, true);
   },
   async signInDevice(turn, company) {
     const [{ person, token }, secret] = [turn.session(), company.newSecret()];
