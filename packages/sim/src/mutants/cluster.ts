@@ -94,7 +94,7 @@ export const CLUSTER_MUTANTS: readonly Mutant[] = [
       },
     ],
     caughtBy: [LIVENESS, "P7 quick failover", "old entries"],
-    seedsMax: 2,
+    seedsMax: 8,
   },
   {
     name: "heartbeat-commits-past-the-match",
