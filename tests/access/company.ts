@@ -101,8 +101,8 @@ export interface Facts {
   entryId?: string | undefined;
   /** The entry that it has or had last, until another account gets that. */
   lastEntryId?: string | undefined;
-  /** Whose password has connected `subject`, if one has. */
-  connectingPassword?: "Parley's" | "the directory's" | undefined;
+  /** A password has connected `subject`, whether Parley's or the directory's. */
+  isConnectedByPassword?: boolean;
   /** Its entry was missing at a sync, which stopped and left it active. */
   isSparedBySync?: boolean;
   /** The username that an import has brought as its id in LDAP. */
@@ -317,14 +317,13 @@ export class Company {
   /** A password link or a reset ends "an identity that was connected with the old password". */
   notePasswordReset(accountId: number): void {
     const facts = this.factsOf(accountId);
-    if (facts.connectingPassword) facts.subject = undefined;
+    if (facts.isConnectedByPassword) facts.subject = undefined;
   }
 
   /** The account is connected to this id at the provider, or has signed on with it again. */
   noteConnected(accountId: number, subject: string, isByPassword: boolean): void {
     const facts = this.factsOf(accountId);
-    const password = facts.entryId === undefined ? "Parley's" : "the directory's";
-    if (facts.subject !== subject) facts.connectingPassword = isByPassword ? password : undefined;
+    if (facts.subject !== subject) facts.isConnectedByPassword = isByPassword;
     Object.assign(facts, { formerSubject: undefined, subject });
   }
 

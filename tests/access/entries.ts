@@ -41,8 +41,8 @@ function noteLink(company: Company, claim: Claim, accountId: number): void {
 
 /** What linking the account to this entry disconnects. "Unlinking alone" disconnects nothing. */
 function endConnections(company: Company, facts: Facts, entryId: string): void {
-  // A link "ends Ann's Parley password, her sign-ins, and what she connected with it".
-  if (facts.connectingPassword === "Parley's") facts.subject = undefined;
+  // "Linking also ends an identity that was connected with a password."
+  if (facts.isConnectedByPassword) facts.subject = undefined;
   // Correcting a wrong link "also disconnects its single sign-on".
   if ((facts.lastEntryId ?? entryId) !== entryId) facts.subject = undefined;
   // "So does linking its former entry to another account."
