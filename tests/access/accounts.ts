@@ -56,8 +56,7 @@ function excuseFor(company: Company, claim: Claim, accountId: number): string | 
   // SCIM's gives it to "the account's first single sign-on, if it has that address", "unless some
   // account has the same id from both".
   const record = company.people.find((one) => one.record?.accountId === accountId)?.record;
-  if (source === "provider" && record && !company.hasSharedId)
-    return "SCIM has mapped the address";
+  if (source === "provider" && record && !company.hasSharedId) return "SCIM has mapped the address";
   // An import's gives it to "the entry with both their username and their address".
   if (source === "ldap" && facts.ldapName === company.directory.people.get(person.name)?.username)
     return "an import has mapped the username and the address";
