@@ -40,10 +40,47 @@ function hasFreedLastStar({ text, before, after }: Difference): boolean {
     (meaning as { parts?: { spans: { url: string; bold: boolean }[] }[] }).parts?.flatMap(
       ({ spans }) => spans,
     ) ?? [];
-  return [...text.matchAll(/\*\*(https:\/\/[^\s*]+)\*\*/g)].some(
-    ([, address]) =>
-      spansOf(before).some(({ url }) => url === `${address}*`) &&
+  return [...text.matchAll(/\*\*(?:[^*\n]+ )?(https:\/\/[^\s*]+?)(\.?)\*\*/g)].some(
+    ([, address, stop]) =>
+      spansOf(before).some(({ url }) => url === `${address}${stop}*`) &&
       spansOf(after).some(({ url, bold }) => url === address && bold),
+  );
+}
+
+type Tree = string | { readonly kind: string; readonly children: readonly Tree[] };
+
+const blocksOf = (meaning: unknown) => (meaning as { tree?: Tree[] }).tree ?? [];
+const wordsOf = (tree: Tree): string =>
+  typeof tree === "string" ? tree : tree.children.map(wordsOf).join("");
+const withoutLists = (tree: Tree): readonly Tree[] =>
+  typeof tree !== "string" && ["ul", "ol", "li"].includes(tree.kind)
+    ? tree.children.flatMap(withoutLists)
+    : [tree];
+
+/** An indented item below an empty line is nested, and no paragraph has changed. */
+function hasNestedLooseItem({ text, before, after }: Difference): boolean {
+  const [was, is] = [before, after].map((meaning) => blocksOf(meaning).flatMap(withoutLists));
+  return /^([-*+]|\d\.) .*\r?\n\r?\n {1,2}([-*+]|\d\.) /m.test(text) && isDeepStrictEqual(was, is);
+}
+
+/**
+ * A block's first stars are still open where a format begins, as in `*a *b*`. Mattermost pairs them,
+ * and so shows a star that 0.5.0 dropped. In `**a **b **c**` it shows none, so that is not covered.
+ */
+const OPEN_STARS =
+  /^(?:\* )?[^*]*(?:\*{1,3}[^\s*][^*]*\s(\*{1,3})(?!\s)(?:\\\*|[^*])+(?<!\s)\1|\*[^\s*][^*]*\s\*{3}[^\s*][^*]*\s\*[^\s*][^*]*(?<!\s)\*)(?!\*|.*\*\*)/s;
+
+/** Only such a block has changed. It stays text, and no star has spoilt a bare address's link. */
+function hasKeptOpenStars({ before, after }: Difference): boolean {
+  const [block, ...others] = blocksOf(after).filter(
+    (one) => !blocksOf(before).some((old) => isDeepStrictEqual(old, one)),
+  );
+  return (
+    (after as { hasPlainBlock?: boolean }).hasPlainBlock === true &&
+    block !== undefined &&
+    others.length === 0 &&
+    OPEN_STARS.test(wordsOf(block)) &&
+    !/"url":"[^"]*\*|\*https:/.test(JSON.stringify(block))
   );
 }
 
@@ -129,12 +166,14 @@ export const CORRECTIONS: readonly Change[] = [
   {
     documentedAs: "Mattermost's `1)`, `<br>`",
     readers: [mattermostTexts],
-    covers: ({ text }) => /^ *\d\) |<br>|(?<!\S)\*<|\\\\_/m.test(text),
+    covers: (one) => /^ *\d\) |<br>|(?<!\S)\*<|\\\\_/m.test(one.text) || hasKeptOpenStars(one),
   },
   {
     documentedAs: "Mattermost's lists",
     readers: [mattermostTexts],
-    covers: ({ text }) => /^[ >]*([-*+]|\d\.) .*\r?\n.|.\r?\n[ >]*( [-*+]|\d\.) /m.test(text),
+    covers: (one) =>
+      /^[ >]*([-*+]|\d\.) .*\r?\n.|.\r?\n[ >]*( [-*+]|\d\.) /m.test(one.text) ||
+      hasNestedLooseItem(one),
   },
   {
     documentedAs: "a table directly below text, or a fence that nothing closes",
