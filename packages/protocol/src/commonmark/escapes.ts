@@ -24,8 +24,7 @@ function showWithin(tokens: readonly Token[]): void {
       const after = showSigns(next?.content ?? "").slice(0, CONTEXT);
       // After `]`, the bracket would begin a link's address.
       if (content === "(") isInFormula = !before.endsWith("]") && !isRemark(next, after);
-      // A path can have spaces, as `C:\My Files\_old` has.
-      const isInPath = hasDrive && /[\w)]$/.test(before) && !/[@<>]/.test(content);
+      const isInPath = hasDrive && endsWithFolder(before) && !/[@<>]/.test(content);
       const isMark = /[()]/.test(content)
         ? !isInFormula
         : isUsuallyEscaped(content, before, after, isEscape(tokens[at - 1]));
@@ -35,12 +34,23 @@ function showWithin(tokens: readonly Token[]): void {
     const isLineEnd = token.tag === "br";
     hasDrive =
       !isLineEnd && (hasDrive || (type === "text" && /\b[a-z]:\\/i.test(showSigns(content))));
-    before = isLineEnd ? "" : (before + (content || markup)).slice(-CONTEXT);
+    before = isLineEnd ? "" : (before + (token.content || markup)).slice(-CONTEXT);
   }
 }
 
 const isEscape = (token?: Token): boolean =>
   token?.type === "text_special" && token.info === "escape";
+
+/**
+ * A folder's name can have spaces, as in `C:\my files\_old`. From the third word on, it needs a
+ * capital, a digit or a bracket. So `C:\temp as my\_file` is a path and two more words.
+ */
+function endsWithFolder(before: string): boolean {
+  const [last = "", previous = ""] = showSigns(before).split(" ").reverse();
+  return (
+    /[a-z\d)]$/i.test(last) && (`${previous}${last}`.includes("\\") || /^[\p{Lu}\d(]/u.test(last))
+  );
+}
 
 const isRemark = (next: Token | undefined, text: string): boolean =>
   isEscape(next) || REMARK.test(text);

@@ -33,7 +33,7 @@ export function readingsOf(branches: readonly Branch[], source: readonly string[
   const lines = source.map((line) => showSigns(line.replace(QUOTE_MARKS, "")));
   const extents = extentsByLine(branches, lines);
   let isInCode = false;
-  const stars = { isOpen: false };
+  const stars = { open: "" };
   return branches.map((branch, at): Reading => {
     const { type, map } = branch.token;
     const [start, end] = map ?? [0, 0];
@@ -47,7 +47,7 @@ export function readingsOf(branches: readonly Branch[], source: readonly string[
     const isBelowText =
       branches[at - 1]?.token.tag === "ol" && lines[start - 1] !== "" && !extents[start - 1];
     const isNoTable = type === "table_open" && (enclosing !== undefined || isBelowText);
-    if (enclosing === undefined) stars.isOpen = false;
+    if (enclosing === undefined) stars.open = "";
     return {
       showsMarks: closesStar(branch, stars) || isInCode || isNoTable || enclosing?.kind === "table",
       sharesList: enclosing !== undefined || (extents[end - 1]?.lastNumbered ?? -1) >= end,
@@ -59,12 +59,23 @@ export function readingsOf(branches: readonly Branch[], source: readonly string[
  * Whether a lone star, as in `a *b`, precedes starred italics or bold. Mattermost pairs it with the
  * format's first star, and shows the last one as text. `stars` carries it to later blocks.
  */
-function closesStar({ token, branches }: Branch, stars: { isOpen: boolean }): boolean {
-  if (["li", "td", "th"].includes(token.tag)) stars.isOpen = false;
-  if (token.type === "text" && /\*[^\s*]/.test(token.content)) stars.isOpen = true;
+function closesStar({ token, branches }: Branch, stars: { open: string }): boolean {
+  if (["li", "td", "th"].includes(token.tag)) stars.open = "";
+  if (token.type === "text") stars.open = openStarsAfter(token.content, stars.open);
   const isFormat = token.tag === "em" || token.tag === "strong";
-  if (stars.isOpen && isFormat && token.markup.startsWith("*")) return true;
+  if (stars.open !== "" && isFormat && token.markup.startsWith("*")) return true;
   return branches.some((branch) => closesStar(branch, stars));
+}
+
+/** Unlike CommonMark, Mattermost ends bold after a space too, as in `**Note: **see`. */
+function openStarsAfter(text: string, openBefore: string): string {
+  let open = openBefore;
+  for (const { 0: run, index } of showSigns(text).matchAll(/\*+/g)) {
+    const canOpen = text[index] === "*" && /\S/.test(text.charAt(index + run.length));
+    if (run.length > 1 && run === open) open = "";
+    else if (canOpen) open ||= run;
+  }
+  return open;
 }
 
 function extentsByLine(

@@ -7,6 +7,8 @@ import { type Branch, unescapeAll, urlOf } from "./parser.ts";
 
 const CHECKBOX = /^\[([ xX])\](?:\s|$)/;
 const ANY_ADDRESS = /www\.|.@|:\/\//i;
+/** Stars at a word's edge are no part of its address, even where they make no format. */
+const BETWEEN_WORDS = /(\s+|\]\(|(?<!\S)\*+|(?<!\*)\*+(?!\S))/;
 const SAME_NAMES = [
   "p",
   "strong",
@@ -89,7 +91,7 @@ function cutsBrackets(branches: readonly Branch[]): boolean {
 /** Links the addresses in a text. Only words that match `filter` are examined. */
 export function linkAddresses(text: string, filter: RegExp = ANY_ADDRESS): Syntax[] {
   if (!filter.test(text)) return [text];
-  return text.split(/(\s+|\]\()/).flatMap((word) => {
+  return text.split(BETWEEN_WORDS).flatMap((word) => {
     const nodes = filter.test(word) ? parseInline(word) : [word];
     return nodes.map(textIn).join("") === word ? nodes : [word];
   });
