@@ -129,6 +129,12 @@ test.each<[string, ...Syntax[]]>([
   ["**Note: **see **b**", p("**Note: **see ", strong("b"))],
   [`**Note: [a](${URL}) ** *b*`, p("**Note: ", a(URL, "a"), " ** ", em("b"))],
   [`*a *${URL}*`, p("*a *", a(URL), "*")],
+  [
+    "|a|b|\n|-|-|\n|c|d|\ne|f\n--|--\ng|h",
+    table(["a", "b"], ["c", "d"]),
+    table(["e", "f"], ["g", "h"]),
+  ],
+  ["|a|b|\n|-|-|\n|c|d|\ne|f\n--|--\n|g", table(["a", "b"], ["c", "d"]), p("e|f\n--|--\n|g")],
   ["```a\nb```", pre("```a\nb```")],
   ["\\@ann *<b>*", p("\\", span("@"), "ann *<b>*")],
 ])("%j is read as in Mattermost", (source, ...tree) => {

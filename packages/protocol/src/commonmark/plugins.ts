@@ -7,6 +7,9 @@ const REST_OF_ADDRESS = /^(?: +[^\s"'()][^\s()]*)+(?=\))/;
 const MARKER = /(?:[-*+]|\d{1,9}\.) /y;
 const CODE_INDENT = 4;
 const TWO_LABELS = /\[[^[\]]*\]\s+\[/y;
+const FIRST_BAR = /^ *\|/;
+/** The line under the head of a table without outer bars. */
+export const BARE_DELIMITERS = /^ *[-:]+ *\|[-| :]*$/;
 
 /** Adds the rules below. Also, a table ends no paragraph, and a link's address may have spaces. */
 export function mattermostDialect(parser: MarkdownIt): void {
@@ -58,10 +61,13 @@ function showFirstLabel(state: StateInline, isSilent: boolean): boolean {
   return true;
 }
 
-/** A line without a bar is no row. */
-function endsTable(state: StateBlock, line: number, _end: number, isSilent: boolean): boolean {
-  const isInTable = isSilent && String(state.parentType) === "table";
-  return isInTable && !state.getLines(line, line + 1, 0, false).includes("|");
+/** A line without a bar is no row. Nor is the head of a table that drops the outer bars. */
+function endsTable(state: StateBlock, line: number, end: number, isSilent: boolean): boolean {
+  if (!isSilent || String(state.parentType) !== "table") return false;
+  const lines = state.getLines(line - 1, Math.min(line + 2, end), state.blkIndent, false);
+  const [above = "", own = "", below = ""] = lines.split("\n");
+  const beginsTable = FIRST_BAR.test(above) && !FIRST_BAR.test(own) && BARE_DELIMITERS.test(below);
+  return beginsTable || !own.includes("|");
 }
 
 /**
