@@ -64,8 +64,8 @@ function hasNestedLooseItem({ text, before, after }: Difference): boolean {
 }
 
 /**
- * A block's first stars are still open where a format begins, as in `*a *b*`. Mattermost pairs them,
- * and so shows a star that 0.5.0 dropped. In `**a **b **c**` it shows none, so that is not covered.
+ * A block's first stars are still open where a format begins, as in `*a *b*`. Mattermost pairs
+ * them, and so shows a star that 0.5.0 dropped. In `**a **b **c**` it shows none.
  */
 const OPEN_STARS =
   /^(?:\* )?[^*]*(?:\*{1,3}[^\s*][^*]*\s(\*{1,3})(?!\s)(?:\\\*|[^*])+(?<!\s)\1|\*[^\s*][^*]*\s\*{3}[^\s*][^*]*\s\*[^\s*][^*]*(?<!\s)\*)(?!\*|.*\*\*)/s;
