@@ -1,5 +1,5 @@
 // There is no local storage here, so everything falls back to memory.
-import { ObservableValue, type OutboxItem } from "@parley/client/browser";
+import { ObservableValue, type OutboxItem, platformRandom } from "@parley/client/browser";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { arrivedStore } from "./arrived.ts";
 import type { Chat } from "./chat.ts";
@@ -114,7 +114,11 @@ test("P18: texts of other accounts and clusters are listed, unless their servers
 });
 
 test("P18: a message that waits for files has failed only once its tab has ended", async () => {
+  // These bytes give an id that begins with a hyphen.
+  const random = vi.spyOn(platformRandom, "bytes").mockReturnValue(new Uint8Array(24).fill(0xf8));
   const uploading = new Uploaders();
+  random.mockRestore();
+  expect(uploading.ownId).toContain("-Pj4");
   const other = new Uploaders();
   onTestFinished(() => other.close());
   const upload = { uploader: uploading.ownId, clientFileIds: ["f"] };

@@ -7,7 +7,8 @@ export class Uploaders extends Store {
   readonly #locks: LockManager | undefined = globalThis.navigator?.locks;
   readonly #closing = new AbortController();
   readonly #isAlive = new Map<string, boolean>();
-  readonly ownId = newSecret();
+  /** A secret may begin with a hyphen, and a lock's name may not. */
+  readonly ownId = `parley:tab:${newSecret()}`;
 
   constructor() {
     super();
