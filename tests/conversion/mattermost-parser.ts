@@ -21,6 +21,8 @@ export const MARKED: Marked | undefined =
 const INLINE: readonly string[] = ["strong", "em", "del", "a"];
 /** Mattermost's page draws these, and not its parser. A name between `::` must arrive. */
 const EMOJI = /(?<![\p{L}\p{N}:])(?::[\w+-]+:)+(?![\p{L}\p{N}])/gu;
+/** A backslash that begins a word is in no path. */
+const LONE_BACKSLASH_AT_END = /\s\\$/;
 
 export function shownByMattermost(marked: Marked, source: string): Piece[] {
   // The parser's own renderer misspells a list that has a start.
@@ -60,6 +62,16 @@ function piecesOf(node: HtmlNode, lists: string[][]): Piece[] {
     return elements.flatMap((item, at) => [numberOfItem(written, at), ...inner(item)]);
   }
   const pieces = node.children.flatMap(inner);
+  const end = node.children.at(-1);
+  if (
+    node.name === "em" &&
+    end?.type === ElementType.Text &&
+    LONE_BACKSLASH_AT_END.test(end.data)
+  ) {
+    // Mattermost ends italics at an escaped mark, as in `b *= 2; \*a`, and shows the backslash.
+    // The manual: "Outside a path, `\_`, `\*` […] lose a backslash". Then the sign must arrive.
+    return [...pieces.slice(0, -1), String(pieces.at(-1)).slice(0, -1), ["\\", "*", "_"]];
+  }
   return INLINE.includes(node.name) ? pieces : ["\n", ...pieces, "\n"];
 }
 
