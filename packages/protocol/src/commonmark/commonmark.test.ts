@@ -135,6 +135,8 @@ test.each<[string, ...Syntax[]]>([
     table(["e", "f"], ["g", "h"]),
   ],
   ["|a|b|\n|-|-|\n|c|d|\ne|f\n--|--\n|g", table(["a", "b"], ["c", "d"]), p("e|f\n--|--\n|g")],
+  ["|a|b|\n|-|-|\n|c|d|\nrun ls | wc", table(["a", "b"], ["c", "d"]), p("run ls | wc")],
+  ["> |a|b|\n> |-|-|\n> |c|d|", quote(table(["a", "b"], ["c", "d"]))],
   ["```a\nb```", pre("```a\nb```")],
   ["\\@ann *<b>*", p("\\", span("@"), "ann *<b>*")],
 ])("%j is read as in Mattermost", (source, ...tree) => {

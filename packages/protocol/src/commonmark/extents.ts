@@ -2,13 +2,14 @@
 // They can swallow what CommonMark reads as separate blocks or formats. Mattermost shows the marks
 // of a swallowed block as plain text, and numbers a swallowed list as part of the list above.
 import type { Branch } from "./parser.ts";
-import { BARE_DELIMITERS } from "./plugins.ts";
 import { showSigns } from "./signs.ts";
 
 const QUOTE_MARKS = /^(?:> ?)+/;
 const ITEM = /^( *)(?:[-*+]|\d+\.) /;
 const NUMBERED_ITEM = /^ *\d+\. /;
 const DIVIDER = /^(?:[-*_] *){3,}$/;
+/** The line under the head of a table without outer bars. */
+const BARE_DELIMITERS = /^ *[-:]+ *\|[-| :]*$/;
 
 /** The lines from `start` to before `end`. */
 interface Extent {

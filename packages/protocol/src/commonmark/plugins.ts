@@ -7,9 +7,7 @@ const REST_OF_ADDRESS = /^(?: +[^\s"'()][^\s()]*)+(?=\))/;
 const MARKER = /(?:[-*+]|\d{1,9}\.) /y;
 const CODE_INDENT = 4;
 const TWO_LABELS = /\[[^[\]]*\]\s+\[/y;
-const FIRST_BAR = /^ *\|/;
-/** The line under the head of a table without outer bars. */
-export const BARE_DELIMITERS = /^ *[-:]+ *\|[-| :]*$/;
+const FIRST_BAR = /^\s*\|/;
 
 /** Adds the rules below. Also, a table ends no paragraph, and a link's address may have spaces. */
 export function mattermostDialect(parser: MarkdownIt): void {
@@ -61,13 +59,11 @@ function showFirstLabel(state: StateInline, isSilent: boolean): boolean {
   return true;
 }
 
-/** A line without a bar is no row. Nor is the head of a table that drops the outer bars. */
-function endsTable(state: StateBlock, line: number, end: number, isSilent: boolean): boolean {
+/** A line without a bar is no row. If the row above begins with a bar, so must this one. */
+function endsTable(state: StateBlock, line: number, _end: number, isSilent: boolean): boolean {
   if (!isSilent || String(state.parentType) !== "table") return false;
-  const lines = state.getLines(line - 1, Math.min(line + 2, end), state.blkIndent, false);
-  const [above = "", own = "", below = ""] = lines.split("\n");
-  const beginsTable = FIRST_BAR.test(above) && !FIRST_BAR.test(own) && BARE_DELIMITERS.test(below);
-  return beginsTable || !own.includes("|");
+  const [above = "", own = ""] = state.getLines(line - 1, line + 1, 0, false).split("\n");
+  return FIRST_BAR.test(above) ? !FIRST_BAR.test(own) : !own.includes("|");
 }
 
 /**
