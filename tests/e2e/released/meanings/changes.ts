@@ -84,6 +84,60 @@ function hasKeptOpenStars({ before, after }: Difference): boolean {
   );
 }
 
+interface Sign {
+  readonly sign: string;
+  readonly url?: string;
+  readonly formats: readonly string[];
+  /** The other elements around it, with their places and attributes. */
+  readonly within: string;
+}
+
+function signsOf(trees: readonly Tree[], outer: Omit<Sign, "sign">): Sign[] {
+  return trees.flatMap((tree, at) => {
+    if (typeof tree === "string") return [...tree].map((sign) => ({ ...outer, sign }));
+    const { children, ...own } = tree;
+    if ("url" in own) return signsOf(children, { ...outer, url: String(own.url) });
+    if (["em", "strong"].includes(own.kind))
+      return signsOf(children, { ...outer, formats: [...outer.formats, own.kind] });
+    const place = ["code", "del", "span"].includes(own.kind) ? "" : at;
+    return signsOf(children, { ...outer, within: outer.within + place + JSON.stringify(own) });
+  });
+}
+
+/**
+ * Links have given up their last underscores, which are gone with as many opening ones. Each such
+ * link is in a format. All other signs, links, formats and mentions are as they were.
+ */
+function hasFreedLastUnderscores({ before, after }: Difference): boolean {
+  const [all = [], left = []] = [before, after].map((meaning) =>
+    signsOf(Array.isArray(meaning) ? meaning : blocksOf(meaning), { formats: [], within: "" }),
+  );
+  const [was = [], is = []] = [all, left].map((signs) => signs.filter(({ sign }) => sign !== "_"));
+  const countLinked = (signs: Sign[]) =>
+    signs.filter(({ sign, url }) => sign === "_" && url).length;
+  const freed = countLinked(all) - countLinked(left);
+  const isKept = (old: Sign, at: number): boolean => {
+    const now = is[at];
+    if (now?.sign !== old.sign || now.within !== old.within) return false;
+    if (!old.formats.every((format) => now.formats.includes(format))) return false;
+    if (now.url === old.url) return true;
+    const [, address, stop] = /^(.+?)(\.?)_{1,3}$/.exec(old.url ?? "") ?? [];
+    const isCut = now.url === undefined ? now.sign === stop : now.url === address;
+    return isCut && now.formats.length > 0;
+  };
+  const calledBy = (meaning: unknown) => {
+    const { mentionIds, mentionsRoom } = meaning as Record<string, unknown>;
+    return [mentionIds, mentionsRoom];
+  };
+  return (
+    freed > 0 &&
+    all.length - left.length === 2 * freed &&
+    was.length === is.length &&
+    was.every(isKept) &&
+    isDeepStrictEqual(calledBy(before), calledBy(after))
+  );
+}
+
 /** Wrong results of the last release. A new meaning for input that was read rightly is none. */
 export const CORRECTIONS: readonly Change[] = [
   {
@@ -161,7 +215,8 @@ export const CORRECTIONS: readonly Change[] = [
   {
     documentedAs: "`**注意：**正文`",
     readers: MARKDOWN,
-    covers: ({ text }) => /[東京ん＠]\*|\*[東＠]/.test(text),
+    // Also the changelog's `_https://example.org/a_`, which not every seed generates.
+    covers: (one) => /[東京ん＠]\*|\*[東＠]/.test(one.text) || hasFreedLastUnderscores(one),
   },
   {
     documentedAs: "Mattermost's `1)`, `<br>`",
