@@ -525,12 +525,14 @@ test("plain text arrives with every character", async () => {
   const property = fc.property(pasted, async (text) => {
     const typist = new Typist();
     await typist.paste(text);
-    expect(toText(typist.state.doc.content, "typed")).toBe(text);
+    // A paste that is only an address may become one link, which shows and leads to all of it.
+    const linked = text.replace(/(?<=^\s*)https?:\/\/\S+(?=\s*$)/, "[$&]($&)");
+    expect(toText(typist.state.doc.content, "typed")).toBeOneOf([text, linked]);
     const tree = parse(typist.message);
     expect(tree.filter((block) => kindOf(block) !== "p")).toEqual([]);
     expect(writtenLines(tree.map(textIn).join("\n"))).toEqual(writtenLines(text.toWellFormed()));
   });
-  await fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500, examples: [["https://a.example**1"]] });
 });
 
 test.each([
