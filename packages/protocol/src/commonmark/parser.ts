@@ -8,6 +8,7 @@ import { onlyAroundPhrases } from "./emphasis.ts";
 import { showNeedlessEscapes } from "./escapes.ts";
 import { mattermostDialect } from "./plugins.ts";
 import { type Dialect, STAND_IN } from "./signs.ts";
+import { endAddressesAtUnderscores } from "./underscored-addresses.ts";
 
 /** Entities and padded tables make a source longer than its message. */
 export const CHARACTERS_MAX = 2 * LIMITS.bodyBytesMax;
@@ -81,7 +82,7 @@ function createParser(): MarkdownIt {
     state.pos += tag.length;
     return true;
   });
-  return parser.use(cjkFriendly).use(onlyAroundPhrases);
+  return parser.use(cjkFriendly).use(onlyAroundPhrases).use(endAddressesAtUnderscores);
 }
 
 /** Undefined if the result is too large. Repeated references and padded rows can inflate it. */
