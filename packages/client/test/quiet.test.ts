@@ -216,12 +216,12 @@ test("nodes that are slower than a crowd expects get longer with each turn", asy
   await clock.advance(100_000);
   const dialMs = (at: number) => cluster.dials[at]?.atMs ?? Number.NaN;
   const seconds = [2, 3, 4, 5].map((at) => Math.floor((dialMs(at) - dialMs(at - 1)) / 1_000));
-  expect(seconds).toEqual([9, 17, 32, 32]);
+  expect(seconds).toEqual([5, 9, 18, 32]);
 });
 
 test.each([
   ["a majority", [1, 3], 1],
-  ["only itself", [1], 9],
+  ["only itself", [1], 5],
 ])("P7: a silent node's time in a crowd, if the last view hears %s", async (_, heard, seconds) => {
   const world = await quietWorld();
   const { client, clock, cluster, node } = world;

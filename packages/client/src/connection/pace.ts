@@ -83,12 +83,13 @@ export class Pace {
   /**
    * How much longer than usual a dial may take. It may stand in line behind the whole crowd.
    * Giving up only lengthens that line, so each failed turn doubles this. A hidden tab stands at
-   * the line's end, and begins with twice as much.
+   * the line's end, and begins with twice as much. A client in a hurry begins with half, so that a
+   * node that hangs does not hold its messages up for ten seconds (P7).
    */
   get dialPatienceMs(): number {
     const firstMs = Math.min(this.#crowdMs, TIMING.crowdDialPatienceMsMax);
-    const isLast = this.#focus.current?.hidden === true && !this.isHurried;
-    const doublings = Math.max(0, this.#turns - 1) + (isLast ? 1 : 0);
+    const placeInLine = this.isHurried ? -1 : this.#focus.current?.hidden ? 1 : 0;
+    const doublings = Math.max(0, this.#turns - 1) + placeInLine;
     return Math.min(firstMs * widening(doublings), TIMING.takeoverMsMax);
   }
 
