@@ -34,11 +34,7 @@ export const { english, t } = catalogue({
   "invite.toRoom": "{maker} invited you to #{room}.",
   "invite.asMember": "You'll join as a member of the whole team.",
   "invite.asGuest": "You'll join as a guest, and see only the rooms you're added to.",
-  "invite.title": "Invitation",
-  "invite.asking": "Checking your invite…",
   "invite.bad": "This invite link is no longer valid. Ask for a new one.",
-  "invite.here": "You're already a member.",
-  "invite.join": "Join",
 
   "links.title": "Invite links",
 

@@ -24,7 +24,9 @@ const SignInPage = lazyPart(async () => (await import("../sign-in/sign-in-page.t
 const Reset = partOnDemand(
   async () => (await import("../password-link/on-demand/password-page.tsx")).PasswordPage,
 );
-const Invited = lazyPart(async () => (await import("../rooms/invite-dialog.tsx")).InviteDialog);
+const Invited = partOnDemand(
+  async () => (await import("../rooms/on-demand/invite-dialog.tsx")).InviteDialog,
+);
 const SignOn = partOnDemand(
   async () => (await import("../sign-in/on-demand/sign-on-page.tsx")).SignOnPage,
 );

@@ -3,6 +3,10 @@ import { english as first } from "../texts.ts";
 
 export const { english, t } = catalogue({
   ...first,
+  "invite.title": "Invitation",
+  "invite.asking": "Checking your invite…",
+  "invite.here": "You're already a member.",
+  "invite.join": "Join",
   "links.day": "1 day",
   "links.week": "1 week",
   "links.always": "Never",

@@ -1,9 +1,9 @@
-import { useChat } from "../../ui/chat-context.ts";
-import { useAction, useLoaded } from "../../ui/hooks.ts";
-import { type Closable, Modal } from "../../ui/modal.tsx";
-import { Alert, PrimaryButton } from "../../ui/parts.tsx";
-import { enterRoom } from "../../ui/route.ts";
-import { invitation } from "./invitation.ts";
+import { useChat } from "../../../ui/chat-context.ts";
+import { useAction, useLoaded } from "../../../ui/hooks.ts";
+import { type Closable, Modal } from "../../../ui/modal.tsx";
+import { Alert, PrimaryButton } from "../../../ui/parts.tsx";
+import { enterRoom } from "../../../ui/route.ts";
+import { invitation } from "../invitation.ts";
 import { t } from "./texts.ts";
 
 /** Shown when someone who is signed in opens an invite link. */
