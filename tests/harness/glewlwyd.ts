@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { gunzipSync } from "node:zlib";
@@ -29,7 +29,10 @@ export class Glewlwyd {
     return `${this.#origin}/api/oidc`;
   }
 
-  async start(folder: string, callback: string): Promise<void> {
+  async start(callback: string): Promise<void> {
+    // In memory, since it syncs its database 24 times for a token, and Parley waits five seconds.
+    const folder = mkdtempSync("/dev/shm/parley-glewlwyd-");
+    onTestFinished(() => rmSync(folder, { recursive: true }));
     const child = spawn("glewlwyd", ["-c", this.#configure(folder)], { stdio: "ignore" });
     onTestFinished(async () => void (child.kill("SIGKILL") && (await once(child, "exit"))));
     await expect.poll(() => fetch(`${this.#origin}/config`)).toBeDefined();

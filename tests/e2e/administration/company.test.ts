@@ -161,7 +161,7 @@ describe("a company's servers", { timeout: 300_000 }, () => {
   test("somebody signs on through Glewlwyd, from one node to another", async ({ skip }) => {
     if (missing("glewlwyd")) skip(missing("glewlwyd"));
     const [origin, secret] = [`http://${three.http(1)}`, newSecret()];
-    await provider.start(three.dir, `${origin}/sign-on`);
+    await provider.start(`${origin}/sign-on`);
     const begun = await bodyOf(post(1, "/v1/Chat/BeginSignOn", { origin, secret }));
     const url = await provider.signIn(
       { username: "ada", name: "Ada King", email: "ada@example.org" },
