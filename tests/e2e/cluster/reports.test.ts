@@ -69,7 +69,7 @@ const FAULTS: readonly Fault[] = [
     name: "a disk fills, and backups fail",
     make() {
       remount(disks.n3, "size=500m");
-      return eventually(async () => remount(disks.backups, "ro"));
+      return eventually(async () => makeReadOnly(disks.backups));
     },
     mend: () => remount(disks.backups, "rw"),
     says: [/n3 has only 4\d\d\.\d MiB free/, /backup failed.*EROFS/],
@@ -203,6 +203,15 @@ const backupFile = () => join(net.dir, "chat.backup");
 
 function remount(folder: string, option: string): void {
   execFileSync("mount", ["-o", `remount,${option}`, folder], { stdio: "pipe" });
+}
+
+/**
+ * Only the file system, and not this mount of it. A server that starts meanwhile gets a copy of the
+ * mount in a namespace of its own, and that copy would stay read-only.
+ */
+function makeReadOnly(folder: string): void {
+  remount(folder, "ro");
+  remount(folder, "bind,rw");
 }
 
 function leaveFree(folder: string, freeMib: number): void {
