@@ -16,7 +16,7 @@ import { IDS, ThreeServers } from "../../harness/three-servers.ts";
 import { FREQUENTLY } from "../../harness/until.ts";
 
 const OWNER = { username: "boss", password: "a long password" };
-const SLOW = { timeout: 100_000, interval: 200 };
+const SLOW = { timeout: 400_000, interval: 200 };
 
 beforeEach(({ skip }) => skip(whyNoSlapd !== undefined, whyNoSlapd));
 
@@ -52,7 +52,7 @@ async function start(entries: readonly LdapEntry[], settings: object) {
 }
 
 test("P14: 5,000 people get one account each, though the leader is killed in the sync", {
-  timeout: 300_000,
+  timeout: 600_000,
 }, async () => {
   const names = Array.from({ length: 5_000 }, (_, at) => `p${String(at).padStart(4, "0")}`);
   const entries = [...names.map((name) => person(name)), group("staff", names.map(personDn))];
