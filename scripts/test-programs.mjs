@@ -9,7 +9,7 @@ const FOR_CI = [
   ...["chromium", "strace", "curl", "unzip", "faketime", "age"].map(namedAlike),
   ...["caddy", "prometheus", "prometheus-alertmanager", "memcached"].map(namedAlike),
   ...["apprise", "glewlwyd", "oathtool", "zsh", "fish"].map(namedAlike),
-  ...["pebble", "keepalived", "slapd", "spin", "gcc"].map(namedAlike),
+  ...["pebble", "slapd", "spin", "gcc"].map(namedAlike),
   { name: "gencat", package: "libc6-dev" },
   { name: "turnserver", package: "coturn" },
   { name: "certutil", package: "libnss3-tools" },
@@ -22,7 +22,7 @@ const FOR_CI = [
 ];
 const FOR_EXTRA_TESTS = [
   ...["podman", "runc", "aardvark-dns", "netavark", "docker-compose"].map(namedAlike),
-  ...["mmdebstrap", "iptables", "firefox-esr", "pulseaudio"].map(namedAlike),
+  ...["mmdebstrap", "iptables", "keepalived", "firefox-esr", "pulseaudio"].map(namedAlike),
   { name: "WebKitWebDriver", package: "webkit2gtk-driver" },
   { name: "Xvfb", package: "xvfb" },
   ...["orca", "speech-dispatcher", "dbus-daemon", "openbox", "xdotool"].map(namedAlike),

@@ -35,7 +35,9 @@ test("without a leader a post gets 503 and is not stored; with a key it is store
   expect((await history()).map(({ body }) => body)).toEqual(["once"]);
 });
 
-test("a streamed answer is whole, although its pieces go to all nodes and the leader dies", async () => {
+test("a streamed answer is whole, although its pieces go to all nodes and the leader dies", {
+  tags: "extra",
+}, async () => {
   const three = await ThreeServers.prepare();
   onTestFinished(() => three.close());
   await three.startReady();

@@ -41,7 +41,10 @@ async function scene(hasSmallDisks = false) {
   return { three, ann, stored, begin };
 }
 
-test("an import is killed and loses its leader, and so does the export", SLOW, async () => {
+test("an import is killed and loses its leader, and so does the export", {
+  ...SLOW,
+  tags: "extra",
+}, async () => {
   const { three, ann, stored, begin } = await scene();
   const killLeader = async () => {
     const id = await three.leader();
@@ -75,7 +78,7 @@ test("an import is killed and loses its leader, and so does the export", SLOW, a
 
 test.skipIf(!canMount)(
   "full disks stop an import, which goes on once there is room",
-  SLOW,
+  { ...SLOW, tags: "extra" },
   async () => {
     const { three, ann, stored, begin } = await scene(true);
     const first = await begin();

@@ -83,6 +83,7 @@ afterAll(() => rmSync(WORK, { recursive: true, force: true }));
 
 test.for([NGINX, CADDY])(
   "$program logs requests and failures, but no secret",
+  { tags: "extra" },
   async (example, { skip }) => {
     const problem = missing(example.program);
     skip(problem !== undefined, problem);

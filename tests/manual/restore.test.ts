@@ -107,7 +107,9 @@ async function liveChat(context: TestContext) {
 }
 
 describe.runIf(HAS_SWIFT)("the page on restoring", { timeout: 600_000 }, () => {
-  test("no id is given twice, and the flags end access and drop what is overdue", async (context) => {
+  test("no id is given twice, and the flags end access and drop what is overdue", {
+    tags: "extra",
+  }, async (context) => {
     const { lab, own, app, ann, bot, roomId, texts, signIn, restore } = await liveChat(context);
     const callAsBot = async (method: string, query = "") => {
       const url = `https://10.0.0.1:8400/api/${method}?${query}`;
@@ -163,7 +165,9 @@ describe.runIf(HAS_SWIFT)("the page on restoring", { timeout: 600_000 }, () => {
     await own.run(printed(PAGE, "Restore the chat", 3));
   });
 
-  test("a trial with the live settings sends and writes nothing to the outside", async (context) => {
+  test("a trial with the live settings sends and writes nothing to the outside", {
+    tags: "extra",
+  }, async (context) => {
     const { lab, own, mail, app, swift, push, onEach } = await liveChat(context);
     const objects = async () => (await swift.client?.listObjects())?.map(({ Key }) => Key) ?? [];
     const backups = () => readdirSync(join(own.dir, "backups"));

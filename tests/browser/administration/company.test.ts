@@ -105,7 +105,7 @@ describe("a company", () => {
     await expect.poll(() => login.stdout).toContain("Signed in as ada.");
   });
 
-  test("a sign-on ends at another node when its own is killed", async () => {
+  test("a sign-on ends at another node when its own is killed", { tags: "extra" }, async () => {
     const { stage, provider, arrive } = await company(3);
     // So slow that a client would ask a second node.
     provider.before = (path) => path === "/token" && delay(1_500);
@@ -121,7 +121,7 @@ describe("a company", () => {
     await messageList(ada).getByText("My node is gone").waitFor();
   });
 
-  test("the console manages people, groups, rooms and calls", async () => {
+  test("the console manages people, groups, rooms and calls", { tags: "extra" }, async () => {
     const { stage, arrive } = await company();
     const { page: boss } = await stage.browserOf(await setUp(stage));
     const ada = await signOn(await arrive());
@@ -277,7 +277,9 @@ describe("a company", () => {
 });
 
 describe("a team", () => {
-  test("a custom emoji shows in messages and reactions; people save their own data as a zip; retention says what would go, and then it leaves the page", async () => {
+  test("a custom emoji shows in messages and reactions; people save their own data as a zip; retention says what would go, and then it leaves the page", {
+    tags: "extra",
+  }, async () => {
     const stage = await stageForTest();
     const { page: boss } = await stage.member("boss", { room: "general" });
     const { page: ada } = await stage.member("ada", { room: "general" });

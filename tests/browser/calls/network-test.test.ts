@@ -27,7 +27,9 @@ async function report({ cluster }: Stage, command: string): Promise<string> {
   return (await pooledParley(["cluster", command, "--server", cluster.node(1).grpc])).output;
 }
 
-test("P16: a relay works without any setting, and a taken port is named", async () => {
+test("P16: a relay works without any setting, and a taken port is named", {
+  tags: "extra",
+}, async () => {
   const stage = await stageForTest();
   const { cluster } = stage;
   const { page } = await stage.member("olga");

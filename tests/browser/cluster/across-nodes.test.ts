@@ -173,7 +173,9 @@ describe("people at different nodes", () => {
     await expect.poll(shownTo(other)).toEqual([second]);
   });
 
-  test("a draft follows the account with its file, and two offline versions are both kept", async () => {
+  test("a draft follows the account with its file, and two offline versions are both kept", {
+    tags: "extra",
+  }, async () => {
     const desk = await stage.member("nomad", { room: "caravan" });
     const phone = await stage.returns("nomad", { room: "caravan", node: 2 });
     const texts = () => Promise.all([desk, phone].map(({ page }) => textIn(composer(page))));

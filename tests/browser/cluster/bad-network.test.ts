@@ -127,7 +127,9 @@ describe(`hard times, PARLEY_SEED=${SEED}`, () => {
     await expect.poll(belowPx).toBe(0);
   });
 
-  test("P2, P3: the line is cut every second while 50 messages are written", async () => {
+  test("P2, P3: the line is cut every second while 50 messages are written", {
+    tags: "extra",
+  }, async () => {
     const [hugo, network] = await arrive("hugo");
     const { lines } = network;
     for (const line of lines) line.cutEvery(1_000);
@@ -208,7 +210,9 @@ describe(`hard times, PARLEY_SEED=${SEED}`, () => {
     );
   });
 
-  test("no server, what waits or is not taken, and what an earlier sign-in in this browser has left unsent", async () => {
+  test("no server, what waits or is not taken, and what an earlier sign-in in this browser has left unsent", {
+    tags: "extra",
+  }, async () => {
     const [ottar, ragna] = [await stage.client("ottar"), await stage.client("ragna")];
     const { room: direct } = await ottar.call("openDirect", { username: "ragna" });
     await ottar.send(direct?.id ?? 0, "only for you");
@@ -266,7 +270,9 @@ describe(`hard times, PARLEY_SEED=${SEED}`, () => {
 });
 
 describe("without a network", () => {
-  test("the page says so, keeps people's names, and loads what failed when it is back", async () => {
+  test("the page says so, keeps people's names, and loads what failed when it is back", {
+    tags: "extra",
+  }, async () => {
     const [tom, own] = await Promise.all([stage.client("tunneller"), stage.client("commuter")]);
     await tom.call("updateProfile", { displayName: "Tom Okafor" });
     const beyond = await stage.enter(tom, "beyond the tunnel");
@@ -364,7 +370,9 @@ describe("without a network", () => {
     expect(await page.getByText("a host name of its own").isVisible()).toBe(true);
   });
 
-  test("a quote and an upload that failed offline go on by themselves", async () => {
+  test("a quote and an upload that failed offline go on by themselves", {
+    tags: "extra",
+  }, async () => {
     const own = await stage.client("spelunker");
     const roomId = await stage.enter(own, "cavern");
     await own.send(roomId, "Who has the rope?");

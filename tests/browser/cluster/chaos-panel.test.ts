@@ -62,7 +62,9 @@ describe("the chaos panel", () => {
     expect(await count("sent")).toBeGreaterThan(25);
   });
 
-  test("P1, P2, P6: nodes are cut off from the others, and from clients; the page's cluster view shows who lags, and nothing is lost", async () => {
+  test("P1, P2, P6: nodes are cut off from the others, and from clients; the page's cluster view shows who lags, and nothing is lost", {
+    tags: "extra",
+  }, async () => {
     const { page } = await stage.arrive("an operator", { path: panel });
     const count = async (name: string) => {
       const text = await page.locator(`[data-count="${name}"]`).textContent();

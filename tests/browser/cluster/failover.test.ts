@@ -222,7 +222,9 @@ async function tryInVain(page: Page, network: BadNetwork, lost: number): Promise
 }
 
 describe("the cluster as a page sees it", () => {
-  test("a node that is well but not reached from here is named in the view, and to the owner in the pill; while one is dead, the view and the ticks say so, on each device", async () => {
+  test("a node that is well but not reached from here is named in the view, and to the owner in the pill; while one is dead, the view and the ticks say so, on each device", {
+    tags: "extra",
+  }, async () => {
     const network = await BadNetwork.open(stage.cluster, seededRandom(1));
     const noam = await stage.member("noam", { browser: network.browser, room: "disks" });
     const { page } = noam;

@@ -54,7 +54,9 @@ describe("a chat under one name", LONG, () => {
     expect(await team.serial(4)).toBeDefined();
   });
 
-  test("the manual's floating address moves to a machine that can write", async (context) => {
+  test("the manual's floating address moves to a machine that can write", {
+    tags: "extra",
+  }, async (context) => {
     context.skip(!existsSync("/usr/sbin/keepalived"), "it needs keepalived");
     const FLOATING = 100;
     const team = await Team.on([1, 2, 3], context);

@@ -37,7 +37,9 @@ function exposeRecording(): void {
 /** Stands in for speaking longer than the limit. */
 const OVERRUN = "encoder.port.onmessage({ data: { samples: new Uint8Array(5e6), peak: 0 } })";
 
-test("a voice message is recorded, heard and sent by keyboard, and plays on without its row and its node", async () => {
+test("a voice message is recorded, heard and sent by keyboard, and plays on without its row and its node", {
+  tags: "extra",
+}, async () => {
   const vera = await stage.client("vera");
   await stage.enter(vera, "lobby");
   const browser = await chromiumForTest(FAKE_MEDIA);

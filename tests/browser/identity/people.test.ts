@@ -291,7 +291,9 @@ describe("people", () => {
       .toBe(1);
   });
 
-  test("a group stops at ten, follows new names, and is in the switcher, search and forwarding", async () => {
+  test("a group stops at ten, follows new names, and is in the switcher, search and forwarding", {
+    tags: "extra",
+  }, async () => {
     const others = await inTurns([..."0123456789"], (at) => named(`rower${at}`, `Oar ${at}`), 1);
     const cox = await stage.member("cox", { room: "boathouse" });
     const { page } = cox;
@@ -351,7 +353,9 @@ const ON_A_MAC =
   "Mozilla/5.0 (Macintosh; Intel Mac OS X 14.7; rv:140.0) Gecko/20100101 Firefox/140.0";
 
 describe("profiles", () => {
-  test("somebody is greeted, signs up in another time zone, and has a card and a named sign-in", async () => {
+  test("somebody is greeted, signs up in another time zone, and has a card and a named sign-in", {
+    tags: "extra",
+  }, async () => {
     const host = await stage.client("concierge");
     const secret = newSecret();
     await host.call("createInvite", { roomId: await stage.enter(host, "foyer"), secret });

@@ -64,7 +64,7 @@ async function slackFiles() {
 const press = (page: Page, name: string) =>
   page.getByRole("button", { name, exact: true }).last().click();
 
-test("a team moves in from Slack", async () => {
+test("a team moves in from Slack", { tags: "extra" }, async () => {
   const mail = new MailServer();
   const folder = mkdtempSync(join(tmpdir(), "parley-move-"));
   process.env.PARLEY_MAIL_PASSWORD = MAIL_PASSWORD;

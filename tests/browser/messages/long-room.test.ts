@@ -95,7 +95,9 @@ function scrollUp(page: Page, px: number): Promise<number> {
 }
 
 describe("a long room", () => {
-  test("few rows are mounted and rendered, nothing jumps when older ones come in, and the memory is bounded", async () => {
+  test("few rows are mounted and rendered, nothing jumps when older ones come in, and the memory is bounded", {
+    tags: "extra",
+  }, async () => {
     const { scribe, roomId } = await filledRoom("chronicle", "scribe", MESSAGES);
     const scholar = await stage.member("scholar");
     const { page } = scholar;
@@ -150,7 +152,9 @@ describe("a long room", () => {
     expect((await heapBytes(page)) - baseline).toBeLessThanOrEqual(HEAP_BYTES_MAX);
   });
 
-  test("with 100,000 messages, it keeps the place through every flick of the wheel", async () => {
+  test("with 100,000 messages, it keeps the place through every flick of the wheel", {
+    tags: "extra",
+  }, async () => {
     await filledRoom("annals", "clerk", 100_000);
     const reader = await stage.member("skimmer", { room: "annals" });
     await reader.page.getByText("line 100000").hover();

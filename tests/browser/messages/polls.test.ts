@@ -1,9 +1,9 @@
 // Polls, by keyboard and by touch.
-import { type Language, TAGS } from "@parley/languages";
 import { catalogueOf } from "@parley/languages/read";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { hasNoViolations, isReadable, TOUCH_PHONE } from "../chromium.ts";
+import { testEachLanguage } from "../each-language.ts";
 import { OWNER } from "../sdk-person.ts";
 import { stageForFile } from "../stage.ts";
 import { composer, fromComposerMenu, say } from "../steps/composer.ts";
@@ -87,7 +87,7 @@ test("a poll closes on time without an event, and a bot keeps its /poll", async 
   await page.getByText("Final results").waitFor();
 });
 
-test.each(TAGS)("in %s, an anonymous poll works on a phone", async (language: Language) => {
+testEachLanguage("in %s, an anonymous poll works on a phone", async (language) => {
   const said = (key: string) => catalogueOf(language)[key] ?? key;
   const checksAccessibility = language === "de" || language === "ar";
   const client = await stage.client(`voter-${language}`);

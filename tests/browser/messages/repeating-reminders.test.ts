@@ -4,6 +4,7 @@ import { catalogueOf } from "@parley/languages/read";
 import type { Locator } from "playwright-core";
 import { expect, test } from "vitest";
 import { hasNoViolations, TOUCH_PHONE } from "../chromium.ts";
+import { testEachLanguage } from "../each-language.ts";
 import { OWNER } from "../sdk-person.ts";
 import { stageForFile } from "../stage.ts";
 import { composer, say, textIn } from "../steps/composer.ts";
@@ -25,7 +26,7 @@ const TYPED: Record<Language, [string, string]> = {
   "zh-Hans": ["明天下午", "每周一9点"],
 };
 
-test.for(TAGS)("in %s, /remind asks or repeats, and Later stops it", async (language) => {
+testEachLanguage("in %s, /remind asks or repeats, and Later stops it", async (language) => {
   const isTouch = TAGS.indexOf(language) % 2 === 1;
   const client = await stage.client(`rita-${language.toLowerCase()}`);
   const device = { locale: language, timezoneId: "Asia/Tokyo", ...(isTouch && TOUCH_PHONE) };

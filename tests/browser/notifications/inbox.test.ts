@@ -54,7 +54,9 @@ async function swipe(row: Locator, share: number): Promise<void> {
 }
 
 describe("the inbox", () => {
-  test("the reported day: all nine are on the first screen, and each opens beside it", async () => {
+  test("the reported day: all nine are on the first screen, and each opens beside it", {
+    tags: "extra",
+  }, async () => {
     const day = await reportedDay(stage);
     expect(await day.maya.call("unread", { consistency: 2 })).toMatchObject({ unreadCount: 400 });
     const maya = await stage.browserOf(day.maya);

@@ -86,7 +86,9 @@ describe("notifications", () => {
     expect(await page.getByText("needs permission").count()).toBe(0);
   });
 
-  test("two tabs tell once of what nobody sees, a click leads there, and nothing comes while it should not disturb", async () => {
+  test("two tabs tell once of what nobody sees, a click leads there, and nothing comes while it should not disturb", {
+    tags: "extra",
+  }, async () => {
     const [zita, yan] = await Promise.all([stage.client("zita"), stage.client("yan")]);
     const roomId = await stage.enter(yan, "bells");
     await yan.call("updateProfile", { displayName: "Yan Li" });

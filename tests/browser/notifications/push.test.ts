@@ -77,7 +77,9 @@ describe("push", () => {
     await expect.poll(() => each("one.silent")).toEqual([]);
   });
 
-  test("in Safari, a tab leaves it to a push that works, and notifies if it is refused; the next visit reports that", async () => {
+  test("in Safari, a tab leaves it to a push that works, and notifies if it is refused; the next visit reports that", {
+    tags: "extra",
+  }, async () => {
     const { page, home, service, saved, isFailing, write, deliver, each, worker } = await scene(
       stage,
       "bea",
@@ -251,7 +253,9 @@ describe("push with the default settings", () => {
 describe("two addresses", () => {
   const stage = pushStageForFile({ nodes: 2 });
 
-  test("a browser that opts in at both gets one push, and another device its own", async () => {
+  test("a browser that opts in at both gets one push, and another device its own", {
+    tags: "extra",
+  }, async () => {
     const { page, home, service, saved, write, openAt, newDevice } = await scene(stage, "ida");
     const reaches = async (text: string, ...devices: (typeof saved)[]) => {
       await write(text);
@@ -279,7 +283,9 @@ describe("two addresses", () => {
     await reaches("@ida two", phone.saved, saved);
   });
 
-  test("a tab leaves to the other address only what that will be pushed", async () => {
+  test("a tab leaves to the other address only what that will be pushed", {
+    tags: "extra",
+  }, async () => {
     const { page, service, saved, write, deliver, shown, openAt } = await scene(stage, "jon");
     await expect.poll(saved).toBeDefined();
     const { tab } = await openAt(2, page.context(), { "parley:notify": "all" });
@@ -297,7 +303,9 @@ describe("two addresses", () => {
     await expect.poll(byTab).toContain("@jon by the tab");
   });
 
-  test("signing out keeps the cookie of the other address's subscription", async () => {
+  test("signing out keeps the cookie of the other address's subscription", {
+    tags: "extra",
+  }, async () => {
     const { page, saved, openAt } = await scene(stage, "kit");
     await expect.poll(saved).toBeDefined();
     const second = await openAt(2, page.context(), { "parley:push": "on" });

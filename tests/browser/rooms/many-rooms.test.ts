@@ -71,7 +71,9 @@ describe("a thousand rooms", () => {
     await messageList(reader.page).getByRole("link", { name: "#zoo visit" }).waitFor();
   });
 
-  test("any is four keys away; who comes back after 6,000 messages is told at most 2,000 events, and what is unread where", async () => {
+  test("any is four keys away; who comes back after 6,000 messages is told at most 2,000 events, and what is unread where", {
+    tags: "extra",
+  }, async () => {
     const builder = await stage.member("builder");
     const { page } = builder;
     await inTurns(roomIds, (roomId) =>

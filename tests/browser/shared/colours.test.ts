@@ -205,7 +205,7 @@ describe("colours", () => {
     expect(owner.modals).toEqual([]);
   });
 
-  test("every dialog", async () => {
+  test("every dialog", { tags: "extra" }, async () => {
     const secret = newSecret();
     const { otto } = people;
     const [ottoman = 0] = await createRooms(otto, ["ottoman"]);

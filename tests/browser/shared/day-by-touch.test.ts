@@ -44,7 +44,7 @@ interface Phone extends ReturnType<typeof fingerOn>, ReturnType<typeof partsOf> 
 }
 
 describe("a whole day", WHOLE_DAY, () => {
-  test("by touch alone", async ({ annotate }) => {
+  test("by touch alone", { tags: "extra" }, async ({ annotate }) => {
     const day = await wholeDay(stage);
     const { page } = await stage.arrive("maya", { device: DEVICE });
     const phone: Phone = { page, day, ...fingerOn(page), ...partsOf(page) };

@@ -159,7 +159,9 @@ describe("a device", () => {
     expect(gale.modals).toEqual([]);
   });
 
-  test("clocks a day fast, a day slow and right: they talk, and see the same day, times and order; a reload signs nobody out", async () => {
+  test("clocks a day fast, a day slow and right: they talk, and see the same day, times and order; a reload signs nobody out", {
+    tags: "extra",
+  }, async () => {
     const zelda = await stage.client("zelda");
     const roomId = await stage.enter(zelda, "observatory");
     const [xena, yuri] = await Promise.all([arrive("xena", DAY_MS), arrive("yuri", -DAY_MS)]);
@@ -336,7 +338,9 @@ function wentWrong(page: Page) {
 }
 
 describe("rendering errors", () => {
-  test("each takes its own part of the page along, and that part can be had again", async () => {
+  test("each takes its own part of the page along, and that part can be had again", {
+    tags: "extra",
+  }, async () => {
     const abel = await stage.arrive("abel");
     const { page, context } = abel;
     await context.addInitScript(breakable);

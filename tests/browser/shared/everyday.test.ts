@@ -67,7 +67,9 @@ describe("every day", () => {
     expect(await bodies(page)).toEqual(["an answer"]);
   });
 
-  test("Ctrl-K and a few letters open any room; someone who is removed is told by whom, in every tab, and nothing of the room is kept but what was not sent", async () => {
+  test("Ctrl-K and a few letters open any room; someone who is removed is told by whom, in every tab, and nothing of the room is kept but what was not sent", {
+    tags: "extra",
+  }, async () => {
     const client = await stage.client("gus");
     await createRooms(client, ["alpha", "beta", "gamma"]);
     const [gus, hal] = await Promise.all([stage.browserOf(client), stage.member("hal")]);

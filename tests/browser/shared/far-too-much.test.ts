@@ -15,7 +15,9 @@ const stage = stageForFile();
 const ROOMS = 1_000;
 
 describe("far too much", () => {
-  test("a megabyte of lines is pasted: it is said to be too long, kept over a reload, and typing goes on", async () => {
+  test("a megabyte of lines is pasted: it is said to be too long, kept over a reload, and typing goes on", {
+    tags: "extra",
+  }, async () => {
     const pam = await stage.member("pam", { room: "vault" });
     const { page } = pam;
     const lines = Array.from({ length: 1 << 16 }, (_, at) => `line ${at}`.padEnd(15, "."));
@@ -80,7 +82,9 @@ describe("far too much", () => {
     expect(width).toBe(0);
   });
 
-  test("a thousand rooms: sidebar, switcher and directory find each", async () => {
+  test("a thousand rooms: sidebar, switcher and directory find each", {
+    tags: "extra",
+  }, async () => {
     const client = await stage.client("stan");
     await createRooms(
       client,

@@ -43,7 +43,7 @@ test("today's events stand under Today, names have two spellings, and ? leads to
   await (await opened).getByRole("heading", { name: "The Parley manual" }).waitFor();
 });
 
-test("a long press offers a quote in every language", async () => {
+test("a long press offers a quote in every language", { tags: "extra" }, async () => {
   const client = await stage.client("ben");
   const roomId = await stage.enter(client, "quotes");
   // Long enough that the finger is not near the time, which is a link, in either direction.

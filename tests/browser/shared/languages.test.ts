@@ -173,7 +173,9 @@ describe("languages", () => {
     );
   }
 
-  test("a choice applies at once, works offline, and reaches other browsers and the emails", async () => {
+  test("a choice applies at once, works offline, and reaches other browsers and the emails", {
+    tags: "extra",
+  }, async () => {
     const { stage, owner, roomId, browse, nextMail, origin } = await team();
     const { page } = await stage.browserOf(owner, {
       path: `/r/${roomId}`,

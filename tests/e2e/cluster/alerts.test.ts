@@ -315,7 +315,7 @@ test.runIf(canRun)("one node with an old HTTPS certificate is enough", () => {
   expectStory(HTTPS, samples, firing);
 });
 
-describe.runIf(canRun)("alerts (need root, prometheus and faketime)", () => {
+describe.runIf(canRun)("alerts (need root, prometheus and faketime)", { tags: "extra" }, () => {
   beforeAll(async () => {
     [lab, stranger] = [await TestAuthority.make(), await TestAuthority.make("elsewhere")];
     three = await ThreeServers.prepare(SETTINGS);

@@ -87,6 +87,7 @@ async function bringIn(joining: JoiningServer, ...flags: readonly string[]): Pro
 
 test("preference, a witness that joins, and a spare for the dead", {
   timeout: 600_000,
+  tags: "extra",
 }, async () => {
   const lines = ["autopilot: {dead_after_seconds: 2}", "nodes:"];
   for (const id of [1, 2, 3]) {

@@ -52,6 +52,7 @@ async function rounds(count: number, victimsMax: number): Promise<void> {
 describe(`kill -9 under load (PARLEY_SEED=${SEED})`, () => {
   test("P1–P9: three nodes are killed, one loses its disk, and a fourth joins", {
     timeout: 300_000,
+    tags: "extra",
   }, async ({ onTestFinished }) => {
     cluster = await DevCluster.start(3);
     crowd = await Crowd.gather({

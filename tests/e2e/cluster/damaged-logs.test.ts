@@ -60,7 +60,9 @@ async function storeOnlyOnLeader(three: ThreeServers, texts: readonly string[]) 
   return { ann, early };
 }
 
-test("a founder that takes back its log does not count votes as when it was alone", async () => {
+test("a founder that takes back its log does not count votes as when it was alone", {
+  tags: "extra",
+}, async () => {
   const three = await threeServers();
   three.configure({}, (id) => (id === 1 ? {} : undefined));
   await three.startReady([1]);
@@ -93,7 +95,9 @@ test("a founder that takes back its log does not count votes as when it was alon
   await allShow(ann, [three.grpc(1), three.grpc(3)], texts);
 });
 
-test("a deposed leader's longer log does not win over a damaged one of a later term", async () => {
+test("a deposed leader's longer log does not win over a damaged one of a later term", {
+  tags: "extra",
+}, async () => {
   const three = await threeServers();
   const stale = Array.from({ length: 8 }, (_, at) => `stale ${at + 1}`);
   const { ann } = await storeOnlyOnLeader(three, stale);
@@ -113,7 +117,9 @@ test("a deposed leader's longer log does not win over a damaged one of a later t
   await until(async () => (await status()).includes("no server has all entries; data"), "status");
 });
 
-test("damage in a write that nobody else has stored keeps nobody waiting", async () => {
+test("damage in a write that nobody else has stored keeps nobody waiting", {
+  tags: "extra",
+}, async () => {
   const three = await threeServers();
   const { ann, early } = await storeOnlyOnLeader(three, ["unacknowledged 1", "unacknowledged 2"]);
   flipBit(three.dbPath(1), "unacknowledged 1");
@@ -226,8 +232,10 @@ async function expectHelloToProveNothing(peers?: Release): Promise<void> {
   await allShow(ann, addresses, [...early, "acknowledged"]);
 }
 
-test("a peer that lacked a write when it said hello may acknowledge it later", LONG, () =>
-  expectHelloToProveNothing(),
+test(
+  "a peer that lacked a write when it said hello may acknowledge it later",
+  { ...LONG, tags: "extra" },
+  () => expectHelloToProveNothing(),
 );
 
 test(`so may a peer of ${LAST_RELEASE.version}`, { ...running(LAST_RELEASE), ...LONG }, () =>

@@ -139,7 +139,9 @@ describe.runIf(HAS_SWIFT)("the health of what a cluster depends on", () => {
     await expect.poll(() => isFailing("mail"), PROBED).toBe(false);
   });
 
-  test("a node with a wrong sealing secret says so, with and without second factors", async () => {
+  test("a node with a wrong sealing secret says so, with and without second factors", {
+    tags: "extra",
+  }, async () => {
     const secret = "A234".repeat(8);
     const factor = { ...OWNER, secret, code: new TOTP({ secret }).generate() };
     const startWrong = async (advice: string) => {

@@ -74,7 +74,7 @@ test("a server that alone has acknowledged messages stops, says so, and saves th
   await allShow([...early, ...later]);
 });
 
-test("so it does if it has the higher term, and the others go on", async () => {
+test("so it does if it has the higher term, and the others go on", { tags: "extra" }, async () => {
   const { three, ann, said } = await loseMessages(1, 2);
   await three.start(2);
   await said(2, "it has stopped serving, because the leader of term");
@@ -83,6 +83,7 @@ test("so it does if it has the higher term, and the others go on", async () => {
 
 test("a restored snapshot never votes, whoever leads and however often it starts", {
   timeout: 300_000,
+  tags: "extra",
 }, async () => {
   const { three, ann, said, allShow } = await cluster();
   const early = await ann.say("early", 5);
@@ -112,6 +113,7 @@ test("a restored snapshot never votes, whoever leads and however often it starts
 
 test("all servers repair damaged logs, from chat files or each other, and a late disk is told what to do", {
   timeout: 300_000,
+  tags: "extra",
 }, async () => {
   const { three, ann, said, allShow } = await cluster();
   const texts = await ann.say("message", 40);
@@ -170,7 +172,9 @@ test("a leader repairs a follower, whether it lost its log or a row", async () =
   expect(three.servers[2].says("stopped serving")).toBe(false);
 });
 
-test("a server that began alone is repaired by those that came later", async () => {
+test("a server that began alone is repaired by those that came later", {
+  tags: "extra",
+}, async () => {
   const { three, ann, allShow } = await cluster([1]);
   const texts = await ann.say("message", 20);
   const token = readFileSync(`${dirname(three.dbPath(1))}/operator.token`, "utf8");

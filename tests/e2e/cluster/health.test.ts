@@ -17,7 +17,9 @@ async function cluster(settings: object = {}) {
   return { three, ann: new Ann(IDS.map((id) => three.grpc(id))) };
 }
 
-test("an emptied server is not ready, and no other may stop, until it votes", async () => {
+test("an emptied server is not ready, and no other may stop, until it votes", {
+  tags: "extra",
+}, async () => {
   const compaction = { log_entries_max: 20, log_tail_entries: 5 };
   const slowly = { ...compaction, copy_bytes_per_second: "64KiB" };
   const { three, ann } = await cluster({ limits, compaction: slowly });
@@ -53,7 +55,9 @@ test("an emptied server is not ready, and no other may stop, until it votes", as
   expect(await three.isReady(3)).toBe(true);
 });
 
-test("a setting that differs is reported until all agree, and a server that lost its disk follows a new public_url", async () => {
+test("a setting that differs is reported until all agree, and a server that lost its disk follows a new public_url", {
+  tags: "extra",
+}, async () => {
   const { three } = await cluster();
   const status = async () => (await three.run("status")).stdout;
   const settings = { push: { enabled: false } };

@@ -84,7 +84,9 @@ describe.runIf(process.platform === "linux")("init and join", { timeout: 900_000
     );
   });
 
-  test("each slip gets a sentence, and running the command again finishes the job", async (context) => {
+  test("each slip gets a sentence, and running the command again finishes the job", {
+    tags: "extra",
+  }, async (context) => {
     const { machine, host } = machines(context);
     const [one, two, three, other] = [machine(1), machine(2), machine(3), machine(9)];
     const taken = createServer();
@@ -140,7 +142,9 @@ describe.runIf(process.platform === "linux")("init and join", { timeout: 900_000
       expect(await late.setUp("join", await one.token())).toContain("60 minutes ahead");
   });
 
-  test("P6: three and two witnesses survive any two, renew their certificates, and share settings", async (context) => {
+  test("P6: three and two witnesses survive any two, renew their certificates, and share settings", {
+    tags: "extra",
+  }, async (context) => {
     const { machine, host } = machines(context);
     const [one, two, three, four, five] = [
       machine(1),
@@ -259,7 +263,9 @@ describe.runIf(process.platform === "linux")("init and join", { timeout: 900_000
     await until(async () => (await three.ask("token")).code === 0, "a write with one data node");
   });
 
-  test("P1: a backup becomes a cluster on new machines, with the old one's settings", async (context) => {
+  test("P1: a backup becomes a cluster on new machines, with the old one's settings", {
+    tags: "extra",
+  }, async (context) => {
     const { machine, host } = machines(context);
     const [old, fresh, next] = [machine(1), machine(2), machine(3)];
     const token = tokenIn(

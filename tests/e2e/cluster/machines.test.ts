@@ -40,6 +40,7 @@ describe.skipIf(problem !== undefined)("across machines", () => {
 
   test("one file, cut links, slow links, growth, wiped disks: nothing is lost, nothing is there twice", {
     timeout: 900_000,
+    tags: "extra",
   }, async () => {
     const running = new Site(
       machines,
@@ -203,6 +204,7 @@ describe.skipIf(problem !== undefined)("across machines", () => {
 
   test("a newer program comes to one machine after the other; a lost majority is recovered from, a backup restored", {
     timeout: 900_000,
+    tags: "extra",
   }, async () => {
     const ids = [1, 2, 3];
     const running = new Site(

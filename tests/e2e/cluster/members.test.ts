@@ -63,6 +63,7 @@ function voters(status: StatusResponse | undefined): readonly number[] {
 describe("a cluster that grows and heals, under load", () => {
   test("P8: 3 → 4 → 5 servers, started or added first; then the leader is removed", {
     timeout: 400_000,
+    tags: "extra",
   }, async () => {
     const run = await boot(3);
     const any = run.cluster.node(2).grpc;
@@ -156,6 +157,7 @@ describe("a cluster that grows and heals, under load", () => {
 
   test("P9: two of five lose their disks, one after the other, the leader too", {
     timeout: 400_000,
+    tags: "extra",
   }, async () => {
     const run = await boot(5);
     let before = 0;
@@ -195,6 +197,7 @@ describe("a cluster that grows and heals, under load", () => {
 
   test("P9: all first servers, a majority, lose their disks at once: no new cluster is made, and one old disk brings everything back", {
     timeout: 400_000,
+    tags: "extra",
   }, async () => {
     const run = await boot(3);
     const founders = run.cluster.nodes;

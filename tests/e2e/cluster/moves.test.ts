@@ -57,7 +57,9 @@ const namesOf = (server: ManagedServer) =>
   new X509Certificate(server.read("certs/node.crt")).subjectAltName;
 
 describe.skipIf(await whyNoMachines())("moves", { timeout: 900_000 }, () => {
-  test("members move one by one and all at once, also to IPv6, and find each other again", async (context) => {
+  test("members move one by one and all at once, also to IPv6, and find each other again", {
+    tags: "extra",
+  }, async (context) => {
     const { serverOn, readdress } = await network(context);
     const one = serverOn(1);
     const two = serverOn(2);
@@ -129,7 +131,9 @@ describe.skipIf(await whyNoMachines())("moves", { timeout: 900_000 }, () => {
     );
   });
 
-  test("with IPv6 alone, a mistaken init is undone, and a lone chat moves to that machine", async (context) => {
+  test("with IPv6 alone, a mistaken init is undone, and a lone chat moves to that machine", {
+    tags: "extra",
+  }, async (context) => {
     const { serverOn, readdress } = await network(context);
     for (const n of [1, 2]) readdress(n, `2001:db8::${n}/64 nodad`);
     const old = serverOn(1);

@@ -35,7 +35,7 @@ async function serveCopy(machine: ManagedServer, old: string, host: string): Pro
 
 test.runIf(process.platform === "linux")(
   "P9: with an entry damaged on every disk, a recovery keeps all before it, also if it is killed",
-  { timeout: 600_000 },
+  { timeout: 600_000, tags: "extra" },
   async () => {
     const network = `127.${randomInt(1, 255)}.${randomInt(256)}.`;
     const address = (n: number): string => `${network}${n}:7400`;

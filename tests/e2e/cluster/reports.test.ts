@@ -1,5 +1,6 @@
 // P16: the table of faults. Each is made on real machines, and every report must name its cause.
 // It must do so again after the reporting servers have restarted, and promise nothing meanwhile.
+// @module-tag extra
 
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";

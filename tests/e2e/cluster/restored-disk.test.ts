@@ -8,7 +8,9 @@ import { until } from "../../harness/until.ts";
 
 const LONG = { timeout: 60_000, interval: 300 };
 
-test("P9: a restored server takes no live one's place, and founds once all are restored", async () => {
+test("P9: a restored server takes no live one's place, and founds once all are restored", {
+  tags: "extra",
+}, async () => {
   const three = await ThreeServers.prepare();
   onTestFinished(() => three.close());
   await three.startReady();

@@ -15,7 +15,7 @@ import { until } from "../../harness/until.ts";
 
 test.runIf(process.platform === "linux")(
   "P6: two data nodes and a witness upgrade themselves, hold the state version, and back up before it rises",
-  { timeout: 900_000 },
+  { timeout: 900_000, tags: "extra" },
   async ({ onTestFinished }) => {
     const dir = mkdtempSync(join(tmpdir(), "parley-rollout-"));
     const network = `127.${randomInt(1, 255)}.${randomInt(256)}.`;

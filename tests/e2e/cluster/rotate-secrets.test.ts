@@ -1,4 +1,5 @@
 // `parley cluster rotate-secrets` and `order-certificates` on real servers.
+// @module-tag extra
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync, rmdirSync, writeFileSync } from "node:fs";

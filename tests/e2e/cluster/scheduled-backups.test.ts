@@ -55,7 +55,10 @@ function timeOf(path: string): number {
   return Date.parse(path.replace(/.*(\d{4}-\d\d-\d\dT\d\d)(\d\d)(\d\d)Z.*/, "$1:$2:$3Z"));
 }
 
-test("no period gets two backups while their maker dies and returns", SLOW, async () => {
+test("no period gets two backups while their maker dies and returns", {
+  ...SLOW,
+  tags: "extra",
+}, async () => {
   const { all, backups, run } = await cluster("every: 4s, keep: 100");
   const [first, , third] = all;
   const twoMore = async (where = "") => {
@@ -81,31 +84,28 @@ test("no period gets two backups while their maker dies and returns", SLOW, asyn
   expect(periods).toEqual([...new Set(periods)]);
 });
 
-test(
-  "a restarted cluster remembers its backup, unless that is dated in the future",
-  SLOW,
-  async () => {
-    const { all, backups } = await cluster("every: 366 days");
-    const restart = async () => {
-      await Promise.all(all.map((one) => one.kill()));
-      for (const one of all) one.run(one.args);
-    };
-    await restart();
-    await until(() => backups().length > 0, "a backup");
-    const [made = ""] = backups();
-    await restart();
-    const known = async () =>
-      (await statusOf(all[2].address))?.members.map(({ storage }) => storage?.backup?.lastAtMs);
-    await expect
-      .poll(known, { timeout: 60_000, interval: 300 })
-      .toEqual(all.map(() => timeOf(made)));
-    expect(backups()).toEqual([made]);
-    renameSync(made, made.replace(/\d{4}(?=-\d\d-\d\dT)/, "2999"));
-    await restart();
-    await until(() => backups().length === 2, "another backup");
-    expect(all.some((one) => one.says("is dated in the future"))).toBe(true);
-  },
-);
+test("a restarted cluster remembers its backup, unless that is dated in the future", {
+  ...SLOW,
+  tags: "extra",
+}, async () => {
+  const { all, backups } = await cluster("every: 366 days");
+  const restart = async () => {
+    await Promise.all(all.map((one) => one.kill()));
+    for (const one of all) one.run(one.args);
+  };
+  await restart();
+  await until(() => backups().length > 0, "a backup");
+  const [made = ""] = backups();
+  await restart();
+  const known = async () =>
+    (await statusOf(all[2].address))?.members.map(({ storage }) => storage?.backup?.lastAtMs);
+  await expect.poll(known, { timeout: 60_000, interval: 300 }).toEqual(all.map(() => timeOf(made)));
+  expect(backups()).toEqual([made]);
+  renameSync(made, made.replace(/\d{4}(?=-\d\d-\d\dT)/, "2999"));
+  await restart();
+  await until(() => backups().length === 2, "another backup");
+  expect(all.some((one) => one.says("is dated in the future"))).toBe(true);
+});
 
 test.skipIf(!CAN_MOUNT)(
   "a full folder keeps its backups, and another node takes over",

@@ -117,6 +117,7 @@ describe("snapshots of the chat file", () => {
 
   test("P7, P9: a leader whose chat file is damaged can't give a snapshot: it hands over and stops, and comes back with another's", {
     timeout: 300_000,
+    tags: "extra",
   }, async () => {
     const { running, talkers, away } = await oneLeftBehind(1);
     await talkers.writeUntil(() => talkers.acknowledged.length > 800, "over ten pages of messages");
@@ -215,6 +216,7 @@ describe("snapshots of the chat file", () => {
 
   test("a live backup becomes a new cluster with the same chat; verify finds all nodes equal", {
     timeout: 300_000,
+    tags: "extra",
   }, async () => {
     const running = await DevCluster.start(3, undefined, SHORT_LOG);
     cluster = running;

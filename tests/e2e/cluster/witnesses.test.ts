@@ -82,6 +82,7 @@ async function dataNodeLeads(running: DevCluster, ids: readonly number[]): Promi
 describe("three data nodes and two witnesses", () => {
   test("P6: any two data nodes die, in turn and at once, also where only the witnesses have what the third lacks", {
     timeout: 400_000,
+    tags: "extra",
   }, async () => {
     cluster = await DevCluster.start(3, undefined, "", 2);
     const running = cluster;

@@ -53,6 +53,7 @@ async function start(entries: readonly LdapEntry[], settings: object) {
 
 test("P14: 5,000 people get one account each, though the leader is killed in the sync", {
   timeout: 600_000,
+  tags: "extra",
 }, async () => {
   const names = Array.from({ length: 5_000 }, (_, at) => `p${String(at).padStart(4, "0")}`);
   const entries = [...names.map((name) => person(name)), group("staff", names.map(personDn))];

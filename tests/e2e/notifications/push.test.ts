@@ -112,7 +112,10 @@ test("a device gets a bounded number of pushes, also across a failover", SLOW, a
   expect(service.received.filter(({ headers }) => "topic" in headers)).toEqual([]);
 });
 
-test("the next leader of an idle chat tells a device that its sign-in expired", SLOW, async () => {
+test("the next leader of an idle chat tells a device that its sign-in expired", {
+  ...SLOW,
+  tags: "extra",
+}, async () => {
   const { service, cluster, bob, subscribe, say, restart } = await scene(3);
   await bob.call("setPush", {});
   await restart(`${ALLOW_LOOPBACK}\nlimits: {token_ttl_ms: 8s}`);
@@ -203,7 +206,10 @@ test("the operator can turn push off", SLOW, async () => {
   expect(await metrics()).not.toContain("parley_pushes_total{");
 });
 
-test("followers say that they have no way out before anything is pushed", SLOW, async () => {
+test("followers say that they have no way out before anything is pushed", {
+  ...SLOW,
+  tags: "extra",
+}, async () => {
   const { service, cluster, restart } = await scene(3);
   const warned = () =>
     cluster.nodes.filter(({ id }) =>
