@@ -1,5 +1,5 @@
 // `npm run test:all` and `npm run soak` in parts, each of which takes at most 45 minutes on two
-// slow cores. A file belongs to the first entry that takes it. See docs/testing.md.
+// recent cores. A file belongs to the first entry that takes it. See docs/testing.md.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { projectFor, TEST_FILES } from "./projects.ts";
