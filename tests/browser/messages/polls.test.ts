@@ -1,9 +1,10 @@
 // Polls, by keyboard and by touch.
+import { TAGS } from "@parley/languages";
 import { catalogueOf } from "@parley/languages/read";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { hasNoViolations, isReadable, TOUCH_PHONE } from "../chromium.ts";
-import { testEachLanguage } from "../each-language.ts";
+import { optionsFor } from "../language-options.ts";
 import { OWNER } from "../sdk-person.ts";
 import { stageForFile } from "../stage.ts";
 import { composer, fromComposerMenu, say } from "../steps/composer.ts";
@@ -87,31 +88,33 @@ test("a poll closes on time without an event, and a bot keeps its /poll", async 
   await page.getByText("Final results").waitFor();
 });
 
-testEachLanguage("in %s, an anonymous poll works on a phone", async (language) => {
-  const said = (key: string) => catalogueOf(language)[key] ?? key;
-  const checksAccessibility = language === "de" || language === "ar";
-  const client = await stage.client(`voter-${language}`);
-  const path = `/r/${await stage.enter(client, language)}`;
-  const { page } = await stage.browserOf(client, {
-    path,
-    device: { ...TOUCH_PHONE, locale: language },
+for (const language of TAGS) {
+  test(`in ${language}, an anonymous poll works on a phone`, optionsFor(language), async () => {
+    const said = (key: string) => catalogueOf(language)[key] ?? key;
+    const checksAccessibility = language === "de" || language === "ar";
+    const client = await stage.client(`voter-${language}`);
+    const path = `/r/${await stage.enter(client, language)}`;
+    const { page } = await stage.browserOf(client, {
+      path,
+      device: { ...TOUCH_PHONE, locale: language },
+    });
+    await fromComposerMenu(page, said("poll.create"));
+    await page.getByRole("textbox", { name: said("poll.question") }).tap();
+    await page.keyboard.type("?\nA\nB");
+    await page.getByRole("switch", { name: said("poll.multiple") }).tap();
+    await page.getByRole("switch", { name: said("poll.anonymousHint") }).tap();
+    await page
+      .getByLabel(said("poll.closesAt"))
+      .fill(new Date(Date.now() + 3 * 86_400_000).toISOString().slice(0, 16));
+    expect(await cutOff(page)).toEqual([]);
+    if (checksAccessibility) await hasNoViolations(page, "a new poll");
+    await buttonIn(page, ".poll-dialog", said("poll.create")).tap();
+    await page.locator(".poll-option").first().tap();
+    await page.locator(".poll-option").last().press("Enter");
+    await counts(page).toEqual(["1", "1"]);
+    await page.getByText(`${said("poll.chooseMany")} · ${said("poll.anonymous")}`).waitFor();
+    expect(await button(page, said("poll.showVoters")).count()).toBe(0);
+    expect(await cutOff(page)).toEqual([]);
+    if (checksAccessibility) await hasNoViolations(page, "a poll on a phone");
   });
-  await fromComposerMenu(page, said("poll.create"));
-  await page.getByRole("textbox", { name: said("poll.question") }).tap();
-  await page.keyboard.type("?\nA\nB");
-  await page.getByRole("switch", { name: said("poll.multiple") }).tap();
-  await page.getByRole("switch", { name: said("poll.anonymousHint") }).tap();
-  await page
-    .getByLabel(said("poll.closesAt"))
-    .fill(new Date(Date.now() + 3 * 86_400_000).toISOString().slice(0, 16));
-  expect(await cutOff(page)).toEqual([]);
-  if (checksAccessibility) await hasNoViolations(page, "a new poll");
-  await buttonIn(page, ".poll-dialog", said("poll.create")).tap();
-  await page.locator(".poll-option").first().tap();
-  await page.locator(".poll-option").last().press("Enter");
-  await counts(page).toEqual(["1", "1"]);
-  await page.getByText(`${said("poll.chooseMany")} · ${said("poll.anonymous")}`).waitFor();
-  expect(await button(page, said("poll.showVoters")).count()).toBe(0);
-  expect(await cutOff(page)).toEqual([]);
-  if (checksAccessibility) await hasNoViolations(page, "a poll on a phone");
-});
+}

@@ -4,7 +4,7 @@ import { catalogueOf } from "@parley/languages/read";
 import type { Locator } from "playwright-core";
 import { expect, test } from "vitest";
 import { hasNoViolations, TOUCH_PHONE } from "../chromium.ts";
-import { testEachLanguage } from "../each-language.ts";
+import { optionsFor } from "../language-options.ts";
 import { OWNER } from "../sdk-person.ts";
 import { stageForFile } from "../stage.ts";
 import { composer, say, textIn } from "../steps/composer.ts";
@@ -26,44 +26,54 @@ const TYPED: Record<Language, [string, string]> = {
   "zh-Hans": ["明天下午", "每周一9点"],
 };
 
-testEachLanguage("in %s, /remind asks or repeats, and Later stops it", async (language) => {
-  const isTouch = TAGS.indexOf(language) % 2 === 1;
-  const client = await stage.client(`rita-${language.toLowerCase()}`);
-  const device = { locale: language, timezoneId: "Asia/Tokyo", ...(isTouch && TOUCH_PHONE) };
-  const { page } = await stage.browserOf(client, { room: "routines", device });
-  const dialog = page.getByRole("dialog");
-  const press = (within: Locator, key: TextKey) => {
-    const button = within.getByRole("button", {
-      name: catalogueOf(language)[key] ?? key,
-      exact: true,
-    });
-    return isTouch ? button.tap() : button.press("Enter");
-  };
-  const enter = async (line: string) => {
-    await composer(page).fill(line);
-    await press(page.locator(".composer"), "composer.send");
-  };
-  const [unread, weekly] = TYPED[language];
+for (const language of TAGS) {
+  test(
+    `in ${language}, /remind asks or repeats, and Later stops it`,
+    optionsFor(language),
+    async () => {
+      const isTouch = TAGS.indexOf(language) % 2 === 1;
+      const client = await stage.client(`rita-${language.toLowerCase()}`);
+      const device = { locale: language, timezoneId: "Asia/Tokyo", ...(isTouch && TOUCH_PHONE) };
+      const { page } = await stage.browserOf(client, { room: "routines", device });
+      const dialog = page.getByRole("dialog");
+      const press = (within: Locator, key: TextKey) => {
+        const button = within.getByRole("button", {
+          name: catalogueOf(language)[key] ?? key,
+          exact: true,
+        });
+        return isTouch ? button.tap() : button.press("Enter");
+      };
+      const enter = async (line: string) => {
+        await composer(page).fill(line);
+        await press(page.locator(".composer"), "composer.send");
+      };
+      const [unread, weekly] = TYPED[language];
 
-  await enter(`/remind ${unread} xyz`);
-  await dialog.locator("p", { hasText: unread }).waitFor();
-  expect(await dialog.locator("[type=datetime-local]").inputValue()).toBe("");
-  await press(dialog, "app.close");
+      await enter(`/remind ${unread} xyz`);
+      await dialog.locator("p", { hasText: unread }).waitFor();
+      expect(await dialog.locator("[type=datetime-local]").inputValue()).toBe("");
+      await press(dialog, "app.close");
 
-  await enter(`/remind ${weekly} xyz`);
-  expect(await dialog.locator("[type=time]").inputValue()).toBe("09:00");
-  expect(await cutOff(page)).toEqual([]);
-  await press(dialog, "later.setReminder");
-  await dialog.waitFor({ state: "detached" });
-  expect((await client.call("listLater", { consistency: 2 })).items).toMatchObject([
-    { text: "xyz", roomId: 0, repeat: { daysOfWeek: [1], minute: 540, timeZone: "Asia/Tokyo" } },
-  ]);
+      await enter(`/remind ${weekly} xyz`);
+      expect(await dialog.locator("[type=time]").inputValue()).toBe("09:00");
+      expect(await cutOff(page)).toEqual([]);
+      await press(dialog, "later.setReminder");
+      await dialog.waitFor({ state: "detached" });
+      expect((await client.call("listLater", { consistency: 2 })).items).toMatchObject([
+        {
+          text: "xyz",
+          roomId: 0,
+          repeat: { daysOfWeek: [1], minute: 540, timeZone: "Asia/Tokyo" },
+        },
+      ]);
 
-  await enter("/later");
-  await press(page.locator(".later-card"), "later.stop");
-  await press(page.getByRole("alertdialog"), "later.stop");
-  await expect.poll(async () => (await client.call("listLater", {})).items).toEqual([]);
-});
+      await enter("/later");
+      await press(page.locator(".later-card"), "later.stop");
+      await press(page.getByRole("alertdialog"), "later.stop");
+      await expect.poll(async () => (await client.call("listLater", {})).items).toEqual([]);
+    },
+  );
+}
 
 test("a member reminds a room, and its admin stops that", async () => {
   const admin = await stage.client("rosa");

@@ -10,6 +10,7 @@ import { SMTPServer } from "smtp-server";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { until } from "../../harness/until.ts";
 import { PATIENCE_MS, PHONE } from "../chromium.ts";
+import { optionsFor } from "../language-options.ts";
 import { createRooms } from "../sdk-person.ts";
 import { stageForTest } from "../stage.ts";
 import { composer, say, textIn } from "../steps/composer.ts";
@@ -165,10 +166,9 @@ async function journey(language: Language): Promise<void> {
 
 describe("languages", () => {
   for (const language of TAGS.filter((tag) => tag !== "en")) {
-    const tags = language === "ar" ? [] : ["extra"];
     test(
       `from the invitation to a first answer, all is in ${language}, and has room`,
-      { tags },
+      optionsFor(language),
       () => journey(language),
     );
   }
