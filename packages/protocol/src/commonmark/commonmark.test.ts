@@ -29,6 +29,7 @@ test.each<[string, ...Syntax[]]>([
     "*a* __b__ ~~40~~35 `c` \\* &lt;",
     p(em("a"), " ", strong("b"), " ", del("40"), "35 ", code("c"), " * <"),
   ],
+  ["a`\nb\n`c *d*", p("a", code("b"), "c ", em("d"))],
   ["# a\nb\nc\n\n---", p(strong("a")), p("b\nc"), hr],
   [
     "1. a\n1. b\n   + [X] c\n   + \\[ ] d",

@@ -19,8 +19,8 @@ export const MARKDOWN: Notation = {
     // The name of a link's definition, and a picture's size.
     /(?<=\])\[[^[\]\n]{1,999}\]| =\d{0,5}x?\d{0,5}(?=[ )])/,
     /&#?\w{1,32};|<[bB][rR] ?\/?>|!(?=\[)/,
-    // Code loses a space at each end.
-    / ?` ?|[*_~#|<>[\]()\\]/,
+    // Code loses a space or a line break at each end.
+    /[ \n]?`[ \n]?|[*_~#|<>[\]()\\]/,
   ),
 };
 
