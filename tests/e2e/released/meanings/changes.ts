@@ -34,16 +34,45 @@ function withoutTomLee(meaning: unknown): unknown {
   return { ...rest, mentions: mentions?.filter((username) => username !== "bob.lee") };
 }
 
-/** One of the last two stars closed an earlier format, and the link took the other. */
-function hasFreedLastStar({ text, before, after }: Difference): boolean {
-  const spansOf = (meaning: unknown) =>
-    (meaning as { parts?: { spans: { url: string; bold: boolean }[] }[] }).parts?.flatMap(
-      ({ spans }) => spans,
-    ) ?? [];
-  return [...text.matchAll(/\*\*(?:[^*\n]+ )?(https:\/\/[^\s*]+?)(\.?)\*\*/g)].some(
-    ([, address, stop]) =>
-      spansOf(before).some(({ url }) => url === `${address}${stop}*`) &&
-      spansOf(after).some(({ url, bold }) => url === address && bold),
+function hasSameMentions({ before, after }: Difference): boolean {
+  const calledBy = (meaning: unknown) => {
+    const { mentionIds, mentionsRoom } = meaning as Record<string, unknown>;
+    return [mentionIds, mentionsRoom];
+  };
+  return isDeepStrictEqual(calledBy(before), calledBy(after));
+}
+
+const urlsOf = (meaning: unknown): string[] =>
+  JSON.stringify(meaning).match(/(?<="url":")[^"]+/g) ?? [];
+
+interface Span {
+  readonly text: string;
+  readonly url: string;
+  readonly bold: boolean;
+}
+
+/** An address at the end of a bold phrase, and the full stop or unpaired bracket after it. */
+const LAST_BOLD_ADDRESS = /\*\*(?:[^*\n]+[ (])?(https:\/\/(?:[^\s*()]|\(\w*\))+?)([.)]?)\*\*/g;
+
+/**
+ * One of the last two stars closed an earlier format, and the link took the other. The words, the
+ * mentions and the other links are as they were.
+ */
+function hasFreedLastStar(one: Difference): boolean {
+  const [was = [], is = []] = [one.before, one.after].map((meaning) =>
+    (meaning as { parts?: { spans?: Span[] }[] }).parts?.flatMap(({ spans }) => spans ?? []),
+  );
+  const withoutStars = (spans: Span[]) =>
+    spans.map(({ text }) => text.replaceAll("*", "")).join("");
+  return (
+    [...one.text.matchAll(LAST_BOLD_ADDRESS)].some(
+      ([, address = "", stop]) =>
+        was.some(({ text, url }) => url && text === `${address}${stop}*`) &&
+        is.some(({ url, bold }) => url === URL.parse(address)?.href && bold),
+    ) &&
+    withoutStars(was) === withoutStars(is) &&
+    urlsOf(was).every((url) => url.includes("*") || urlsOf(is).includes(url)) &&
+    hasSameMentions(one)
   );
 }
 
@@ -67,20 +96,55 @@ function hasNestedLooseItem({ text, before, after }: Difference): boolean {
  * A block's first stars are still open where a format begins, as in `*a *b*`. Mattermost pairs
  * them, and so shows a star that 0.5.0 dropped. In `**a **b **c**` it shows none.
  */
-const OPEN_STARS =
-  /^(?:\* )?[^*]*(?:\*{1,3}[^\s*][^*]*\s(\*{1,3})(?!\s)(?:\\\*|[^*])+(?<!\s)\1|\*[^\s*][^*]*\s\*{3}[^\s*][^*]*\s\*[^\s*][^*]*(?<!\s)\*)(?!\*|.*\*\*)/s;
+const OPEN_STARS = new RegExp(
+  String.raw`^(?:\* )?[^*]*` +
+    String.raw`(?:\*{1,3}[^\s*][^*]*\s(\*{1,3})(?!\s)(?:\\\*|[^*])+(?<!\s)\1` +
+    String.raw`|\*[^\s*][^*]*\s\*{3}[^\s*][^*]*\s\*[^\s*][^*]*(?<!\s)\*)` +
+    String.raw`(?!\*|.*\*\*)`,
+  "s",
+);
+
+/** Mattermost does not take the stars around `b` for a pair, whatever follows. */
+const MISPAIRED_STARS = [
+  // `**a **b**`
+  /^[^*]*\*\*[^\s*][^*]*\s\*\*[^\s*][^*]*(?<!\s)\*\*(?!\*)/,
+  // `*a ***c*** *b*`
+  /^[^*]*\*[^\s*][^*]*\s\*{3}[^\s*][^*]*\*{3}\s\*[^\s*][^*]*(?<!\s)\*(?!\*)/,
+  // `***a *b* ***c`
+  /^[^*]*\*{3}[^\s*][^*]*\s\*[^\s*][^*]*(?<!\s)\*\s+\*{3}[^\s*]/,
+];
+
+/** Text keeps every letter, mention and link, but for the link of a label to a path. */
+function hasLostNothing(one: Difference): boolean {
+  const [was = "", is = ""] = [one.before, one.after].map((meaning) =>
+    blocksOf(meaning).map(wordsOf).join(""),
+  );
+  const left = is[Symbol.iterator]();
+  const urls = urlsOf(one.after).map((url) => url.replaceAll("\\", ""));
+  const isPath = (url: string) => url.startsWith("/") && is.includes(`](${url})`);
+  return (
+    (was.match(/[\p{L}\p{N}]/gu) ?? []).every((letter) => left.some((sign) => sign === letter)) &&
+    urlsOf(one.before).every((url) => urls.includes(url) || isPath(url)) &&
+    hasSameMentions(one)
+  );
+}
 
 /** Only such a block has changed. It stays text, and no star has spoilt a bare address's link. */
-function hasKeptOpenStars({ before, after }: Difference): boolean {
+function hasKeptOpenStars(one: Difference): boolean {
+  const { before, after } = one;
   const [block, ...others] = blocksOf(after).filter(
-    (one) => !blocksOf(before).some((old) => isDeepStrictEqual(old, one)),
+    (now) => !blocksOf(before).some((old) => isDeepStrictEqual(old, now)),
   );
+  // The marks of a quotation don't count, nor does a first format of one word.
+  const source = wordsOf(block ?? "")
+    .replace(/^>+/gm, "")
+    .replace(/^[^*]*\*\p{L}+\*\s/u, "");
   return (
     (after as { hasPlainBlock?: boolean }).hasPlainBlock === true &&
-    block !== undefined &&
     others.length === 0 &&
-    OPEN_STARS.test(wordsOf(block)) &&
-    !/"url":"[^"]*\*|\*https:/.test(JSON.stringify(block))
+    [OPEN_STARS, ...MISPAIRED_STARS].some((stars) => stars.test(source)) &&
+    !/"url":"[^"]*\*|\*https:/.test(JSON.stringify(block)) &&
+    hasLostNothing(one)
   );
 }
 
@@ -94,7 +158,11 @@ interface Sign {
 
 function signsOf(trees: readonly Tree[], outer: Omit<Sign, "sign">): Sign[] {
   return trees.flatMap((tree, at) => {
-    if (typeof tree === "string") return [...tree].map((sign) => ({ ...outer, sign }));
+    if (typeof tree === "string") {
+      // Both releases drop a `<br>` that only marks precede, as in `_<br> a_`.
+      const signs = at === 0 ? tree.replace(/^(_+)\n/, "$1") : tree;
+      return [...signs].map((sign) => ({ ...outer, sign }));
+    }
     const { children, ...own } = tree;
     if ("url" in own) return signsOf(children, { ...outer, url: String(own.url) });
     if (["em", "strong"].includes(own.kind))
@@ -106,10 +174,11 @@ function signsOf(trees: readonly Tree[], outer: Omit<Sign, "sign">): Sign[] {
 
 /**
  * Links have given up their last underscores, which are gone with as many opening ones. Each such
- * link is in a format. All other signs, links, formats and mentions are as they were.
+ * link is in a format. All other signs, links, formats and mentions are as they were, except that
+ * a `~lobby` after the opening ones now links to its room.
  */
-function hasFreedLastUnderscores({ before, after }: Difference): boolean {
-  const [all = [], left = []] = [before, after].map((meaning) =>
+function hasFreedLastUnderscores(one: Difference): boolean {
+  const [all = [], left = []] = [one.before, one.after].map((meaning) =>
     signsOf(Array.isArray(meaning) ? meaning : blocksOf(meaning), { formats: [], within: "" }),
   );
   const [was = [], is = []] = [all, left].map((signs) => signs.filter(({ sign }) => sign !== "_"));
@@ -118,23 +187,22 @@ function hasFreedLastUnderscores({ before, after }: Difference): boolean {
   const freed = countLinked(all) - countLinked(left);
   const isKept = (old: Sign, at: number): boolean => {
     const now = is[at];
-    if (now?.sign !== old.sign || now.within !== old.within) return false;
+    if (now?.within !== old.within) return false;
     if (!old.formats.every((format) => now.formats.includes(format))) return false;
+    if (now.url === "/r/2" && old.url === undefined && /_~lobby/i.test(one.text))
+      return now.sign === old.sign.replace("~", "#").toLowerCase();
+    if (now.sign !== old.sign) return false;
     if (now.url === old.url) return true;
     const [, address, stop] = /^(.+?)(\.?)_{1,3}$/.exec(old.url ?? "") ?? [];
     const isCut = now.url === undefined ? now.sign === stop : now.url === address;
     return isCut && now.formats.length > 0;
-  };
-  const calledBy = (meaning: unknown) => {
-    const { mentionIds, mentionsRoom } = meaning as Record<string, unknown>;
-    return [mentionIds, mentionsRoom];
   };
   return (
     freed > 0 &&
     all.length - left.length === 2 * freed &&
     was.length === is.length &&
     was.every(isKept) &&
-    isDeepStrictEqual(calledBy(before), calledBy(after))
+    hasSameMentions(one)
   );
 }
 
