@@ -28,6 +28,8 @@ export const CASES: Record<string, string> = {
     "open public; offline; attach; type; send; tab; send; online",
   "a draft outlasts a removal": "open private; type; remove private",
   "closing a thread keeps the focus": "post public plain mine; row 0 Enter; close-thread",
+  "closing a panel keeps the focus, also if its button is hidden by then":
+    "size 1440 900; open public; members; size 390 780; escape",
   "a row that takes the inbox's place keeps the focus":
     "size 390 780; post group plain mine; view inbox; row 0 Enter",
   "what is in plain view becomes read":

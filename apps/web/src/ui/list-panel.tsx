@@ -13,6 +13,7 @@ import { onResize, useStore, useWindowEvent } from "./hooks.ts";
 import { IconButton } from "./icon.tsx";
 import { isFreeEscape } from "./modal.tsx";
 import { closePanel, isNarrow, openPanel, setBehind } from "./open-panel.ts";
+import { returnFocus } from "./regions.ts";
 import { pathOf, useCloseOnBack, useRoute } from "./route.ts";
 
 export function ListPanel({ title, children }: PropsWithChildren<{ readonly title: string }>) {
@@ -81,12 +82,7 @@ function useFocus(ref: RefObject<HTMLElement | null>, isHidden: boolean): void {
   useEffect(() => {
     const opener = document.activeElement as HTMLElement;
     (ref.current?.querySelector<HTMLElement>("[data-first-focus]") ?? ref.current)?.focus();
-    return () => {
-      const isLost = () => document.activeElement === document.body;
-      if (isLost()) opener.focus({ preventScroll: true });
-      if (isLost() && matchMedia("(pointer: fine)").matches)
-        document.querySelector<HTMLElement>(".composer [data-field]")?.focus();
-    };
+    return () => returnFocus(opener);
   }, [ref]);
   useEffect(() => {
     // Not the field, since a phone's keyboard would cover the list.

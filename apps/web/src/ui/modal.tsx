@@ -6,6 +6,7 @@ import { type KeyboardEvent, type ReactNode, useEffect } from "react";
 import { t } from "../text/texts.ts";
 import { IconButton } from "./icon.tsx";
 import { isComposing } from "./keyboard.ts";
+import { returnFocus } from "./regions.ts";
 import { useCloseOnBack } from "./route.ts";
 
 export interface Closable {
@@ -56,15 +57,11 @@ export function useLayer(onClose: () => void): void {
   useEffect(() => {
     const opener = document.activeElement as HTMLElement | null;
     return () => {
-      if (document.activeElement !== document.body) return;
       // After a dialog from the field's menu, such as "Send later", people go on writing.
       const field =
         opener?.matches(".composer-menu") &&
         opener.closest("form")?.querySelector<HTMLElement>("[data-field]");
-      (field || opener)?.focus({ preventScroll: true });
-      // The dialog may have led from a thread to its room, whose field was there all along.
-      if (opener?.matches("[data-field]") && !opener.isConnected)
-        document.querySelector<HTMLElement>(".composer [data-field]")?.focus();
+      returnFocus(field || opener);
     };
   }, []);
 }

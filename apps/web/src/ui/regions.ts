@@ -32,9 +32,23 @@ export function toNextRegion(step: 1 | -1): void {
   enter(regions.at(next % regions.length));
 }
 
-/** To where one writes, or else to whatever stands in the room's place. */
+/** To where one writes, or else to whatever stands in the room's place, even the sidebar. */
+function enterContent(): void {
+  const all = shownIn(document, REGIONS);
+  const main = all.filter((region) => region.closest("main"));
+  enter(main.find((region) => region.matches(".view, .composer, .join-bar")) ?? main[0] ?? all[0]);
+}
+
 export function skipToContent(event: MouseEvent): void {
   event.preventDefault();
-  const regions = shownIn(document, REGIONS).filter((region) => region.closest("main"));
-  enter(regions.find((region) => region.matches(".view, .composer, .join-bar")) ?? regions[0]);
+  enterContent();
+}
+
+/** After a dialog or a panel has closed. Its opener may be gone or hidden by now. */
+export function returnFocus(opener: HTMLElement | null): void {
+  const isLost = () => document.activeElement === document.body;
+  if (isLost()) opener?.focus({ preventScroll: true });
+  // A phone's keyboard must not open for somebody who was not writing.
+  const mayType = matchMedia("(pointer: fine)").matches || opener?.matches("[data-field]");
+  if (isLost() && mayType) enterContent();
 }
