@@ -59,9 +59,10 @@ const LAST_BOLD_ADDRESS = /\*\*(?:[^*\n]+[ (])?(https:\/\/(?:[^\s*()]|\(\w*\))+?
  * mentions and the other links are as they were.
  */
 function hasFreedLastStar(one: Difference): boolean {
-  const [was = [], is = []] = [one.before, one.after].map((meaning) =>
-    (meaning as { parts?: { spans?: Span[] }[] }).parts?.flatMap(({ spans }) => spans ?? []),
-  );
+  const spansOf = (meaning: unknown): Span[] =>
+    (meaning as { parts?: { spans?: Span[] }[] }).parts?.flatMap(({ spans }) => spans ?? []) ?? [];
+  const was = spansOf(one.before);
+  const is = spansOf(one.after);
   const withoutStars = (spans: Span[]) =>
     spans.map(({ text }) => text.replaceAll("*", "")).join("");
   return (
@@ -116,9 +117,8 @@ const MISPAIRED_STARS = [
 
 /** Text keeps every letter, mention and link, but for the link of a label to a path. */
 function hasLostNothing(one: Difference): boolean {
-  const [was = "", is = ""] = [one.before, one.after].map((meaning) =>
-    blocksOf(meaning).map(wordsOf).join(""),
-  );
+  const was = blocksOf(one.before).map(wordsOf).join("");
+  const is = blocksOf(one.after).map(wordsOf).join("");
   const left = is[Symbol.iterator]();
   const urls = urlsOf(one.after).map((url) => url.replaceAll("\\", ""));
   const isPath = (url: string) => url.startsWith("/") && is.includes(`](${url})`);
