@@ -51,13 +51,16 @@ function unexcused(
 }
 
 /** An attempt that the older program refuses shows nothing. */
-function expectJudged({ attempts, allowed }: Comparison, older: Release): void {
+function expectJudged({ attempts, allowed, refusedBefore }: Comparison, older: Release): void {
   const without = (key: keyof Attempt, all: readonly string[]): string[] => {
     const judged = new Set(allowed.map((attempt) => attempt[key]));
     return [...new Set(all).difference(judged)].sort();
   };
   const operations = without("operation", operationsOf(older));
-  const advice = "Give each operation a row, or a reason in released/rights/gaps.ts";
+  const refusals = [...refusedBefore]
+    .filter(([{ operation }]) => operations.includes(operation))
+    .map(([{ row, actor }, outcome]) => `\n${row}, by ${actor}: ${outcome}`);
+  const advice = `Give each operation a row, or a reason in released/rights/gaps.ts${refusals}`;
   expect(operations, advice).toEqual(Object.values(NOT_TRIED).flat().sort());
   expect(without("row", ROWS), "rows that nobody is allowed").toEqual(FOR_NOBODY.toSorted());
   const actors = attempts.map(({ actor }) => actor);

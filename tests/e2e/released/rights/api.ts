@@ -12,7 +12,7 @@ import type { LoneServer } from "../lone-server.ts";
 
 export const ALLOWED = "allowed";
 /** These refusals say nothing about a right, so the call is repeated. */
-const BUSY = /^(RATE_LIMITED|OVERLOADED|APP_UNAVAILABLE|HTTP 429|HTTP 503)$/;
+const BUSY = /^(RATE_LIMITED|OVERLOADED|DEADLINE_EXCEEDED|APP_UNAVAILABLE|HTTP 429|HTTP 503)$/;
 const STREAMS = ["Subscribe", "Cluster/Watch", "Cluster/Backup"];
 
 export interface Call {
@@ -46,9 +46,9 @@ export function operationsOf({ root }: Release): string[] {
 
 export const isRoute = (operation: string): boolean => operation.includes(" ");
 
-/** Slack's methods and MCP's tools refuse with the status 200. */
+/** Slack's methods and MCP's tools refuse with the status 200, unless the server is busy. */
 function refusedIf(failure: RegExp, { outcome, body }: Answer): Answer {
-  if (!failure.test(body)) return { outcome, body };
+  if (BUSY.test(outcome) || !failure.test(body)) return { outcome, body };
   return { outcome: /"error\\?":\\?"(\w+)/.exec(body)?.[1] ?? "refused", body };
 }
 

@@ -21,6 +21,8 @@ export interface Comparison {
   readonly attempts: readonly Attempt[];
   /** By the older program. Only these can be judged. */
   readonly allowed: readonly Attempt[];
+  /** How the older program refuses the others. */
+  readonly refusedBefore: ReadonlyMap<Attempt, string>;
   readonly losses: readonly Loss[];
 }
 
@@ -87,5 +89,5 @@ export async function compare(older: Release, newer?: Release): Promise<Comparis
   const refused = await refusalsOf(server, { independent, last: plan.last.filter(wasAllowed) });
   const attempts = [...plan.independent, ...plan.last];
   const losses = [...refused].map(([attempt, outcome]) => ({ ...attempt, outcome }));
-  return { attempts, allowed: attempts.filter(wasAllowed), losses };
+  return { attempts, allowed: attempts.filter(wasAllowed), refusedBefore, losses };
 }
