@@ -21,7 +21,9 @@ interface Passage extends Arrival {
 }
 
 const carries = (arrival: Arrival, device: Device): boolean =>
-  device === "microphone" ? arrival.audioEnergy > AUDIBLE_ENERGY : arrival.framesDecoded > 0;
+  device === "microphone"
+    ? arrival.audioEnergy > AUDIBLE_ENERGY
+    : arrival.framesDecoded > 0 || arrival.hasNewPicture;
 
 export class Judge {
   /** The first breach. It is noticed whenever it happens, also between steps. */
@@ -64,7 +66,11 @@ export class Judge {
   }
 
   #mayBeUnderWay(passage: Passage, device: Device, offAtMs: number): boolean {
-    if (passage.madeAtMs > offAtMs || passage.fromMs > offAtMs + UNDER_WAY_MS_MAX) return false;
+    const { madeAtMs, fromMs, takenAtMs = Infinity } = passage;
+    if (madeAtMs > offAtMs) return false;
+    // After an outage, a browser sends the pictures again that were lost in it.
+    if (device === "camera" && takenAtMs <= offAtMs) return true;
+    if (fromMs > offAtMs + UNDER_WAY_MS_MAX) return false;
     return !hasPause(this.#between(passage.sender, passage.listener, offAtMs), device);
   }
 
