@@ -51,17 +51,29 @@ export async function inSidebar(scene: Scene, selector: string): Promise<Locator
   return link;
 }
 
+/** It runs in the page. Notes what the edit fields hold as the next key arrives. */
+function editsAtNextKey(): string[] {
+  const texts: string[] = [];
+  const note = (): void => {
+    for (const field of document.querySelectorAll('[role=textbox][aria-label="Edit message"]')) {
+      const isOffered = field.checkVisibility() && !field.closest("[aria-hidden=true]");
+      if (isOffered) texts.push(field.textContent);
+    }
+  };
+  addEventListener("keydown", note, { capture: true, once: true });
+  return texts;
+}
+
 /** Presses a key where the focus is. After it, the focus must not be on the page's body. */
 export async function press(scene: Scene, key: string): Promise<void> {
   const { page } = scene.desk;
   const hasFocus = () => page.evaluate(() => document.activeElement !== document.body);
-  if (key === "Escape") {
-    // It cancels an edit.
-    const edited = (await editFields(page).allTextContents()).join();
-    for (const word of scene.writing.wordsIn(edited)) word.mayBeGone ||= word.isEdit;
-  }
+  // Escape cancels an edit, which may reopen at any moment after a reload.
+  await using edits = key === "Escape" ? await page.evaluateHandle(editsAtNextKey) : undefined;
   const hadFocus = await hasFocus();
   await page.keyboard.press(key);
+  const cancelled = (await edits?.jsonValue())?.join() ?? "";
+  for (const word of scene.writing.wordsIn(cancelled)) word.mayBeGone ||= word.isEdit;
   if (!hadFocus || performance.now() - scene.disturbedAtMs < DISTURBED_MS) return;
   for (let looks = 0; looks < FOCUS_LOOKS_MAX; looks += 1) {
     await pause(100);
