@@ -15,6 +15,8 @@ export function keyOf({ roomId, seq }: { readonly roomId: number; readonly seq: 
 /** A message was on the screen for at most so long. */
 type Sighting = readonly [key: Key, ms: number];
 
+type End = "first" | "last";
+
 interface Witness {
   /** All that this page has shown, and what it shows now. */
   testify(): { readonly sightings: readonly Sighting[]; readonly onScreen: readonly Key[] };
@@ -43,7 +45,7 @@ export class Sightings {
     return sightings;
   }
 
-  /** The longest time for which the message was whole and uncovered in the front tab. */
+  /** The longest time for which the message was in the front tab, whole or part by part. */
   longestMs(key: Key): number {
     return this.#longestMs.get(key) ?? 0;
   }
@@ -78,15 +80,18 @@ function watchScreen(shownMs: number): void {
   const SAMPLE_MS = 100;
   /** A line of text is legible without its outermost pixels. */
   const INSET_PX = 4;
-  /** A row that leaves less of its list free may never be seen whole. */
-  const ROOM_PX = 60;
+  /** The buttons over a list take 28 px at its top, and up to 44 px at its bottom. */
+  const BUTTONS_PX = 72;
   /** "Within a minute of your last key, touch or mouse movement", and a margin. */
   const ACTIVE_MS = 63_000;
   const INPUTS = ["keydown", "input", "pointerdown", "pointermove", "touchmove", "wheel", "focus"];
+  const ENDS: readonly End[] = ["first", "last"];
 
   const longestMs = new Map<Key, number>();
   /** For each message on the screen, the last time at which it was known not to be. */
   let sinceMs = new Map<Key, number>();
+  /** For each message that is too tall for its list, the ends that have not been seen yet. */
+  const unseenEnds = new Map<Key, readonly End[]>();
   let mountedBefore: readonly Key[] = [];
   let sampledAtMs = performance.now();
   let activeAtMs = sampledAtMs;
@@ -132,33 +137,54 @@ function watchScreen(shownMs: number): void {
     return linesOf(row).some(({ top }) => top >= bottom);
   }
 
-  /** Most of the first line and of the last one can be seen. */
-  function mayBeWhole(row: HTMLElement): boolean {
-    const list = row.closest(".scroller") ?? row;
+  const listOf = (row: HTMLElement): Element => row.closest(".scroller") ?? row;
+
+  function isTooTall(row: HTMLElement): boolean {
+    const { height } = listOf(row).getBoundingClientRect();
+    return height > 0 && row.getBoundingClientRect().height > height - BUTTONS_PX;
+  }
+
+  function showsMostOf(row: HTMLElement, line: DOMRect, y: number): boolean {
     const box = row.getBoundingClientRect();
-    const frame = list.getBoundingClientRect();
+    const left = Math.max(line.left, box.left);
+    const width = Math.min(line.right, box.right) - left;
+    const shows = (part: number) => showsAt(listOf(row), left + part * width, y);
+    return [0.1, 0.5, 0.9].filter(shows).length >= 2;
+  }
+
+  /** Most of its first line, or of its last one, can be seen. */
+  function showsEnd(row: HTMLElement, end: End): boolean {
+    const box = row.getBoundingClientRect();
+    const line = linesOf(row).at(end === "first" ? 0 : -1) ?? box;
+    return end === "first"
+      ? showsMostOf(row, line, Math.max(line.top, box.top) + INSET_PX)
+      : showsMostOf(row, line, Math.min(line.bottom, box.bottom) - INSET_PX);
+  }
+
+  /** Both of its ends can be seen, or any part if it is too tall for the list. */
+  function isOnScreen(row: HTMLElement): boolean {
+    const box = row.getBoundingClientRect();
+    const frame = listOf(row).getBoundingClientRect();
     if (box.height === 0 || box.bottom <= frame.top || box.top >= frame.bottom) return false;
-    const showsMostOf = (line: DOMRect, y: number): boolean => {
-      const left = Math.max(line.left, box.left);
-      const width = Math.min(line.right, box.right) - left;
-      const shows = (part: number) => showsAt(list, left + part * width, y);
-      return [0.1, 0.5, 0.9].filter(shows).length >= 2;
-    };
-    if (box.height > frame.height - ROOM_PX) {
-      const middle = (Math.max(box.top, frame.top) + Math.min(box.bottom, frame.bottom)) / 2;
-      return showsMostOf(box, middle);
+    if (!isTooTall(row)) return ENDS.every((end) => showsEnd(row, end));
+    return [box, ...linesOf(row)].some((part) => {
+      const top = Math.max(part.top, frame.top);
+      const bottom = Math.min(part.bottom, frame.bottom);
+      return top < bottom && showsMostOf(row, part, (top + bottom) / 2);
+    });
+  }
+
+  /** It also runs at each scroll, since an end may show only between two samples. */
+  function noteEnds(): void {
+    for (const [row, key] of isInFront() ? mountedRows() : []) {
+      const before = unseenEnds.get(key) ?? (isTooTall(row) ? ENDS : undefined);
+      const unseen = before?.filter((end) => !showsEnd(row, end));
+      if (unseen !== undefined) unseenEnds.set(key, unseen);
     }
-    const lines = linesOf(row);
-    const first = lines[0] ?? box;
-    const last = lines.at(-1) ?? box;
-    return (
-      showsMostOf(first, Math.max(first.top, box.top) + INSET_PX) &&
-      showsMostOf(last, Math.min(last.bottom, box.bottom) - INSET_PX)
-    );
   }
 
   function isPlainlyWhole(row: HTMLElement): boolean {
-    const list = row.closest(".scroller") ?? row;
+    const list = listOf(row);
     const { left, width, top, bottom, height } = row.getBoundingClientRect();
     const isClear = (y: number) =>
       [0.05, 0.25, 0.5, 0.75, 0.95].every((part) =>
@@ -175,11 +201,13 @@ function watchScreen(shownMs: number): void {
     for (const [row, key] of rows) if (isOpen(key) && isCutOff(row)) rows.delete(row);
     const onScreen = new Map<Key, number>();
     for (const [row, key] of sampledAtMs - activeAtMs < ACTIVE_MS ? rows : []) {
-      if (isOpen(key) && mayBeWhole(row)) onScreen.set(key, sinceMs.get(key) ?? sampledAtMs);
+      if (isOpen(key) && isOnScreen(row)) onScreen.set(key, sinceMs.get(key) ?? sampledAtMs);
     }
+    noteEnds();
+    const known = [...sinceMs, ...onScreen].filter(([key]) => !unseenEnds.get(key)?.length);
     // Nobody knows what the page showed during a long pause between two samples.
     const unknown = nowMs - sampledAtMs < shownMs ? [] : [...mountedBefore, ...rows.values()];
-    const starts = [...unknown.map((key) => [key, sampledAtMs] as const), ...sinceMs, ...onScreen];
+    const starts = [...unknown.map((key) => [key, sampledAtMs] as const), ...known];
     const news: Sighting[] = [];
     for (const [key, startMs] of starts.filter(([one]) => isOpen(one))) {
       const ms = Math.round(nowMs - startMs);
@@ -209,6 +237,7 @@ function watchScreen(shownMs: number): void {
     activeAtMs = performance.now();
   };
   for (const type of INPUTS) addEventListener(type, noteInput, { capture: true, passive: true });
+  addEventListener("scroll", noteEnds, { capture: true, passive: true });
   Object.assign(window, { witness });
   setInterval(sample, SAMPLE_MS);
 }
