@@ -12,8 +12,8 @@ export const SHOWN_MS_MAX = 3_000;
 const GRID_PX = { x: 120, y: 30 };
 /** Rows have at least this much padding at their sides. */
 const SIDE_PX = 20;
-/** A row counts as too tall if it leaves less than this of its list free for floating buttons. */
-const SPARE_PX = 96;
+/** A row is too tall unless it fits between its list's floating buttons, which take 28 and 44. */
+const SPARE_PX = 72;
 /** A table's padding. If no more than this is cut off, nothing is hidden. */
 const PADDING_PX = 10;
 /** A line of text is legible without its outermost pixels. */
