@@ -183,6 +183,21 @@ describe("the inbox", () => {
     await isReadable(page, "a conversation beside the inbox");
   });
 
+  test("jumping from a thread beside the inbox to its room focuses the room's field", async () => {
+    const { own, other, roomId } = await pair("adele", "adler", "adobe");
+    await own.send(roomId, "Lunch?");
+    await other.send(roomId, "Pizza", { threadRootSeq: 1 });
+    const { page } = await stage.browserOf(own, { path: "/inbox" });
+    await page.setViewportSize(DESK);
+    await item(page, "Pizza").press("r");
+    await focused(page.getByRole("textbox", { name: "Reply in thread" }));
+    await page.keyboard.press("Control+k");
+    await page.getByRole("dialog").getByRole("combobox").fill("adobe");
+    await page.getByRole("option", { name: "adobe" }).first().waitFor();
+    await page.keyboard.press("Enter");
+    await focused(page.getByRole("textbox", { name: "Message #adobe" }));
+  });
+
   test("P17: reactions share one row, which reads only those that it shows", async () => {
     const { own, other, roomId } = await pair("adah", "adalia", "adages");
     for (let seq = 1; seq <= 5; seq += 1) {

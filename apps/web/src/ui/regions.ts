@@ -32,16 +32,16 @@ export function toNextRegion(step: 1 | -1): void {
   enter(regions.at(next % regions.length));
 }
 
-/** To where one writes, or else to whatever stands in the room's place, even the sidebar. */
-function enterContent(): void {
+/** To a `preferred` region, or else to whatever stands in the room's place, even the sidebar. */
+function enterContent(preferred: string): void {
   const all = shownIn(document, REGIONS);
   const main = all.filter((region) => region.closest("main"));
-  enter(main.find((region) => region.matches(".view, .composer, .join-bar")) ?? main[0] ?? all[0]);
+  enter(main.find((region) => region.matches(preferred)) ?? main[0] ?? all[0]);
 }
 
 export function skipToContent(event: MouseEvent): void {
   event.preventDefault();
-  enterContent();
+  enterContent(".view, .composer, .join-bar");
 }
 
 /** After a dialog or a panel has closed. Its opener may be gone or hidden by now. */
@@ -50,5 +50,5 @@ export function returnFocus(opener: HTMLElement | null): void {
   if (isLost()) opener?.focus({ preventScroll: true });
   // A phone's keyboard must not open for somebody who was not writing.
   const mayType = matchMedia("(pointer: fine)").matches || opener?.matches("[data-field]");
-  if (isLost() && mayType) enterContent();
+  if (isLost() && mayType) enterContent(".composer, .join-bar");
 }
